@@ -1,7 +1,6 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.coordination.commit.BlockRecord;
-import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.part.ContentHash;
@@ -10,7 +9,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Writes the notices and errors that the client of an INSERT gets when its block was taken for a repeat. All methods are pure functions. */
 final class RepeatNotices {
@@ -62,26 +60,22 @@ final class RepeatNotices {
     }
 
     /** Returns the notice for a repeated block whose dropped rows cannot be told from the others any more. */
-    static Optional<String> ofFormerKey(CommitOutcome outcome, String table) {
-        return repeatsOf(outcome).filter(there -> there.droppedPartitions().contains(BlockRecord.OF_FORMER_KEY))
-                .findFirst()
-                .map(_ -> wasDropped(table)
-                        + "They are not inserted again, because REBUILD has changed the partition key."
-                        + " If they are still missing, insert them without the others.");
+    static Optional<String> ofFormerKey(TargetResult.AlreadyThere earlier, String table) {
+        return earlier.droppedPartitions().contains(BlockRecord.OF_FORMER_KEY) ? Optional.of(wasDropped(table)
+                + "They are not inserted again, because REBUILD has changed the partition key."
+                + " If they are still missing, insert them without the others.") : Optional.empty();
     }
 
-    /** Fails the INSERT of a repeated block whose rows may have been in a part that was declared lost. */
-    static void requireNoneLost(CommitOutcome outcome, String table) {
-        List<String> partitions = repeatsOf(outcome)
-                .flatMap(there -> BlockRecord.partitionsInDoubt(there.droppedPartitions()).stream())
-                .distinct()
-                .toList();
-        if (!partitions.isEmpty()) {
-            throw new UserException(ErrorCode.INCORRECT_DATA, "A block was inserted into " + table
-                    + " before, so it is not inserted again. But a part that was lost since may have had rows of it, in the"
-                    + " table partitions " + partitions + ". Look which rows are missing, and insert only those, with"
-                    + " insert_deduplicate = 0");
+    /** Returns the error for a repeated block whose rows may have been in a part that was declared lost. */
+    static Optional<UserException> ofLoss(TargetResult.AlreadyThere earlier, String table) {
+        List<String> partitions = BlockRecord.partitionsInDoubt(earlier.droppedPartitions());
+        if (partitions.isEmpty()) {
+            return Optional.empty();
         }
+        return Optional.of(new UserException(ErrorCode.INCORRECT_DATA, "A block was inserted into " + table
+                + " before, so it is not inserted again. But a part that was lost since may have had rows of it, in the"
+                + " table partitions " + partitions + ". Look which rows are missing, and insert only those, with"
+                + " insert_deduplicate = 0"));
     }
 
     /** Returns the error for a repeated block of which a filled view may have any share. The client may not be allowed to see their names. */
@@ -94,13 +88,6 @@ final class RepeatNotices {
 
     private static String wasDropped(String table) {
         return "A block was inserted into " + table + " before, and some of its rows were dropped since. ";
-    }
-
-    private static Stream<TargetResult.AlreadyThere> repeatsOf(CommitOutcome outcome) {
-        return outcome.targets()
-                .stream()
-                .flatMap(result -> result instanceof TargetResult.AlreadyThere there ? Stream.of(there)
-                        : Stream.empty());
     }
 
     /**

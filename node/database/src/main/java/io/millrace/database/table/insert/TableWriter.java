@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.BlockRecord;
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.HashTakenException;
 import io.millrace.coordination.commit.StaleBlockException;
@@ -333,9 +334,10 @@ public final class TableWriter implements InsertWriter {
                 hashes,
                 optimize)) {
             // If views do not deduplicate, their targets are meant to take a block that the table drops.
-            if (!contentEnding.isEmpty() && (options.deduplicateInViews() || isStrict)) {
-                insert.alsoGuardBy(new OtherRowsGuard(contentEnding));
-            }
+            CommitGuard otherRows = !contentEnding.isEmpty() && (options.deduplicateInViews() || isStrict)
+                    ? new OtherRowsGuard(contentEnding)
+                    : CommitGuard.NONE;
+            insert.alsoGuardBy(otherRows.and(new RepeatGuard(this::refusalOf)));
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
             hasMetOtherRows = outcome.targets()
@@ -353,6 +355,8 @@ public final class TableWriter implements InsertWriter {
             storeDroppedAgain(insert, outcome, routed, hashes, optimize);
             insert.awaitSent(outcome);
             return Optional.empty();
+        } catch (RepeatGuard.RefusedRepeatException e) {
+            throw e.refusal;
         } catch (OtherRowsGuard.OtherRowsException e) {
             if (!e.isOfFirstTable) {
                 throw RepeatNotices.otherRowsInView(definition.fullName(), options.token());
@@ -427,8 +431,23 @@ public final class TableWriter implements InsertWriter {
             noteOtherRows();
         }
         hasStoredBlock |= outcome.targets().stream().noneMatch(TargetResult.AlreadyThere.class::isInstance);
-        RepeatNotices.requireNoneLost(outcome, definition.fullName());
-        RepeatNotices.ofFormerKey(outcome, definition.fullName()).ifPresent(this::allowWeaker);
+        outcome.targets()
+                .stream()
+                .flatMap(result -> result instanceof TargetResult.AlreadyThere earlier
+                        ? RepeatNotices.ofFormerKey(earlier, definition.fullName()).stream()
+                        : Stream.empty())
+                .findFirst()
+                .ifPresent(this::warn);
+    }
+
+    /** Returns the error with which the INSERT fails, before its commit, if a target has had the block in this way. */
+    private Optional<UserException> refusalOf(TargetResult.AlreadyThere earlier) {
+        if (!earlier.existingToken().endsWith(tokenEnding)) {
+            return Optional.empty(); // the caller learns from hasMetOtherRows that this is no repeat
+        }
+        String table = definition.fullName();
+        return RepeatNotices.ofLoss(earlier, table)
+                .or(() -> RepeatNotices.ofFormerKey(earlier, table).filter(_ -> isStrict).map(ExactlyOnce::refusal));
     }
 
     /**
@@ -585,7 +604,8 @@ public final class TableWriter implements InsertWriter {
                 }
                 awaitCopies(insert);
                 return outcome;
-            } catch (HashTakenException | StaleBlockException | OtherRowsGuard.OtherRowsException e) {
+            } catch (HashTakenException | StaleBlockException | OtherRowsGuard.OtherRowsException
+                    | RepeatGuard.RefusedRepeatException e) {
                 throw e; // the same parts would fail again
             } catch (RetriableException | UserException e) {
                 asStalePlan(e).ifPresent(stale -> {

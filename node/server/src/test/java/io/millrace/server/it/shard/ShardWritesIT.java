@@ -280,7 +280,10 @@ final class ShardWritesIT {
                     .forgetLostPart(part.fact(), List.of(part.fact()), true);
         }
 
+        create("after_loss", REPLICATED, "n");
+        a().run("CREATE MATERIALIZED VIEW to_after_loss TO after_loss AS SELECT * FROM lost");
         assertThat(a().ask(spread)).contains("Code: 117", "was lost since");
+        assertThat(rows("after_loss")).as("a refused block reaches no view").isEqualTo("/");
         b().run(direct, direct);
         assertThat(rows("lost")).isEqualTo("2/1 3 3");
     }
