@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Says where a block for one table goes: into that table, and through its views into other tables. A plan reflects one version of the
  * catalog. It is immutable and thread-safe.
  *
- * @param columns fills in defaults and converts types; null for a Kafka table that is consumed, whose blocks have all columns already
+ * @param columns fills in defaults and converts types; null in a plan that only passes whole blocks to its views
  * @param constraints null for rows that the table has accepted before, and that are only read again
  * @param flow the catalog that the plan was made of, with the table as that catalog has it
  * @param ownRows makes a view that reads an earlier table of its own chain see the block's rows there exactly once. Only the value of the

@@ -279,7 +279,7 @@ public final class InsertPlanner {
         TableEngine engine = live.apply(table);
         engine.checkWritable();
         boolean isStream = table.kind().has(TableKind.Feature.STREAM);
-        TargetColumns columns = isStream && depth == 0 ? null : new TargetColumns(engine.describe(), zone, contexts);
+        TargetColumns columns = new TargetColumns(engine.describe(), zone, contexts);
         // Rows inserted into a Kafka table come back through the topic; its views run then.
         boolean hasViews = !isStream || depth == 0;
         List<InsertPlan.View> views = hasViews

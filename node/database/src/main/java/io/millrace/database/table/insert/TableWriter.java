@@ -270,7 +270,8 @@ public final class TableWriter implements InsertWriter {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         InsertPlan split = shards.route(plan, shardChoice).withOwnRows(ownRows);
         if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
-            routed.add(new InsertPlan.Routed(plan.table(), block, "", 0, new Route.Direct(), plan.ddlIndex()));
+            routed.add(new InsertPlan.Routed(plan.table(), plan.complete(block, omitted), "", 0, new Route.Direct(),
+                    plan.ddlIndex()));
         } else if (ignoresViewErrors) {
             List<ViewFailure> failures = new ArrayList<>();
             split.insert(block, omitted, each -> routed.add(each.checked(options.optimize())), failures);

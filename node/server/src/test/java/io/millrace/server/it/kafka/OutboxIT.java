@@ -118,6 +118,19 @@ final class OutboxIT {
     }
 
     @Test
+    void anInsertNamesAnyColumnsInAnyOrder() throws Exception {
+        run("DROP TABLE out", "DROP TABLE back");
+        for (String table : List.of("out", "back")) {
+            run(kafkaTable(table, database).replaceFirst("\\(.*?\\)", "(k UInt32, a String, b String)"));
+        }
+
+        run("INSERT INTO out (k, b, a) VALUES (1, 'b', 'a')", "INSERT INTO out (b, k) VALUES ('b', 2)",
+                "INSERT INTO out (b, a, k) SELECT 'b', 'a', 3");
+
+        awaitTopic("groupArray((k, a, b))", "[(1,'a','b'),(2,'','b'),(3,'a','b')]");
+    }
+
+    @Test
     void aLateEndTxnDoesNotCommitTheNextTransaction() throws Exception {
         run("CREATE TABLE t (k UInt32) ENGINE = Null", "CREATE MATERIALIZED VIEW forward TO out AS SELECT k FROM t",
                 "INSERT INTO t VALUES (1)");
