@@ -61,8 +61,8 @@ public final class FromAnalyzer {
         return switch (from) {
             case null -> FromClause.nothing();
             case FromItem.Table t -> table(t, false);
-            case FromItem.Function f ->
-                analyzer.indirectly(() -> new TableFunctionCalls(scope, binder, this).analyze(f));
+            case FromItem.Function f -> new TableFilters(analyzer)
+                    .apply(analyzer.indirectly(() -> new TableFunctionCalls(scope, binder, this).analyze(f)), f);
             case FromItem.QuerySource q ->
                 subquery(q.isView() ? analyzer.indirectly(() -> analyzer.plan(q.query(), scope))
                         : analyzer.plan(q.query(), scope), q.alias(), List.of());

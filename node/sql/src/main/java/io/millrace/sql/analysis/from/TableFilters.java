@@ -27,6 +27,7 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.ValueText;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The setting {@code additional_table_filters}: a condition for each table, wherever a query reads it. */
 final class TableFilters {
@@ -38,18 +39,27 @@ final class TableFilters {
         this.analyzer = analyzer;
     }
 
-    /** Materialized views ignore the setting: their rows must not depend on the session that inserts. */
     FromClause apply(FromClause table, String database, FromItem.Table written) {
+        String name = written.name().name();
+        return apply(table, key -> key.equals(written.alias()) || key.equals(database + "." + name)
+                || (key.equals(name) && database.equals(analyzer.context().currentDatabase())));
+    }
+
+    /** A table function has no name but its alias. */
+    FromClause apply(FromClause rows, FromItem.Function written) {
+        return apply(rows, key -> key.equals(written.alias()));
+    }
+
+    /** Materialized views ignore the setting: their rows must not depend on the session that inserts. */
+    private FromClause apply(FromClause table, Predicate<String> isItsKey) {
         String setting = analyzer.setting(QuerySettings.ADDITIONAL_TABLE_FILTERS);
         if (setting.isEmpty() || setting.equals("{}") || analyzer.isMaterializedView()) {
             return table;
         }
-        String name = written.name().name();
         TupleColumn entries = entries(setting);
         for (int i = 0; i < entries.rowCount(); i++) {
             String key = text(entries.elements().getFirst(), i);
-            if (key.equals(written.alias()) || key.equals(database + "." + name)
-                    || key.equals(name) && database.equals(analyzer.context().currentDatabase())) {
+            if (isItsKey.test(key)) {
                 return filtered(table, key, text(entries.elements().getLast(), i));
             }
         }
