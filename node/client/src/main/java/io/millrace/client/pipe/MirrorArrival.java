@@ -50,12 +50,14 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
         }
     }
 
-    /** Waits until each table that has arrived has had a commit to its lake, or an error. */
+    /** Waits until the lake has the rows that each table has now, or the table has an error. */
     void awaitLake(Duration maxWait) throws ClientFailure, InterruptedException {
+        progress.println("Waiting for the next commit to the lake.");
+        long now = node.rows("SELECT toUnixTimestamp(now()) AS now").getFirst().path("now").asLong();
         long startNs = System.nanoTime();
         while (true) {
             List<JsonNode> tables = node
-                    .rows("SELECT table, lake_error, lake_as_of IS NOT NULL AS is_written FROM " + status
+                    .rows("SELECT table, lake_error, lake_as_of > " + now + " AS is_written FROM " + status
                             + " WHERE state != 'failing' ORDER BY table");
             List<JsonNode> failing = tables.stream()
                     .filter(table -> !table.path("lake_error").asText().isEmpty())
@@ -65,7 +67,7 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
                     .count();
             if (written + failing.size() == tables.size() || System.nanoTime() - startNs >= maxWait.toNanos()) {
                 progress.println(written + " of " + tables.size()
-                        + " tables are in the lake. Later rows follow with each commit.");
+                        + " tables are in the lake with all their rows. Later rows follow with each commit.");
                 failing.forEach(table -> progress.println(TextTable
                         .oneLine(table.path("table").asText() + " is not: " + table.path("lake_error").asText())));
                 if (written == 0 && !failing.isEmpty()) {

@@ -2,10 +2,14 @@ package io.millrace.server.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.pipe.PipeCommand;
 import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.lake.iceberg.SmallCatalog;
 import io.millrace.server.it.lake.LakeLines;
 import io.millrace.server.main.TestNode;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,6 +87,25 @@ final class MirrorLakeIT {
         assertThat(node.ask("SELECT create_table_query FROM system.tables WHERE name = '_a_lake'"))
                 .contains("ORDER BY y");
         node.run("DROP DATABASE shop");
+    }
+
+    @Test
+    void pipeEndsOnlyWhenTheLakeHasTheRowsOfTheTopics() throws Exception {
+        LakeLines.assumeInstalled();
+        broker.createTopic("bank.public.accounts", 3);
+        IntStream.range(0, 300).forEach(id -> changes.send("bank.public.accounts", 'c', id, ""));
+        changes.flush();
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        PrintStream both = new PrintStream(text, true, StandardCharsets.UTF_8);
+
+        int status = PipeCommand.run(new String[] {"--port", String.valueOf(node.httpPort()), broker.bootstrap(),
+            "bank.public.*", "--lake", "lake/", "--set", "kafka_mirror_lake_interval_seconds=5", "--create"}, both,
+                both);
+        node.run("DROP DATABASE bank SYNC");
+
+        assertThat(text.toString(StandardCharsets.UTF_8)).contains("1 of 1 tables are in the lake");
+        assertThat(status).isZero();
+        assertThat(LakeLines.of(dir.resolve("files/lake/bank/accounts"))).hasSize(300);
     }
 
     @Test
