@@ -1,10 +1,16 @@
 package io.millrace.formats.columnar;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /** Reads the values of one field. Each value is read once, in order, so a format may ignore positions. Owned by one thread. */
 public abstract class FieldCursor {
     public static final int END = -1;
+
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     // The current value; see ColumnarKind.
     public long bits;
@@ -31,10 +37,16 @@ public abstract class FieldCursor {
 
     /** Sets {@link #bits} from the current bytes, which are little-endian. */
     public final void decodeBits(boolean isSigned) {
-        long value = isSigned ? bytes[from + length - 1] >> 7 : 0;
-        for (int i = length - 1; i >= 0; i--) {
-            value = value << 8 | bytes[from + i] & 0xFF;
-        }
-        bits = value;
+        bits = switch (length) {
+            case Long.BYTES -> (long) LONG.get(bytes, from);
+            case Integer.BYTES -> (int) INT.get(bytes, from) & (isSigned ? -1L : 0xFFFF_FFFFL);
+            default -> {
+                long value = isSigned ? bytes[from + length - 1] >> 7 : 0;
+                for (int i = length - 1; i >= 0; i--) {
+                    value = value << 8 | bytes[from + i] & 0xFF;
+                }
+                yield value;
+            }
+        };
     }
 }
