@@ -33,6 +33,11 @@ public record IcebergDefinition(TableEntry table) {
     private static final long MAX_BYTES = 1L << 50;
     /** Each costs memory on every replica. */
     private static final long MAX_BLOCKS = 1_000_000;
+    /**
+     * The default size of a data file in a table with a key. Readers filter every row of a file that has deleted ones, and a commit writes all deleted
+     * positions of each file that it touches. So these files are smaller than those that are only appended.
+     */
+    private static final long KEYED_FILE_BYTES = 32L << 20;
     private static final List<IcebergSetting> OF_OUTBOX = List.of(IcebergSetting.ICEBERG_COMMIT_INTERVAL_MS,
             IcebergSetting.ICEBERG_COMMIT_BYTES,
             IcebergSetting.ICEBERG_OUTBOX_MAX_BYTES, IcebergSetting.ICEBERG_OUTBOX_MAX_BLOCKS);
@@ -137,12 +142,17 @@ public record IcebergDefinition(TableEntry table) {
         throw new UserException(ErrorCode.BAD_ARGUMENTS, refusal);
     }
 
+    private long fileBytes() {
+        return table.isKeyedLake() && !settings().containsKey(IcebergSetting.ICEBERG_FILE_BYTES.key())
+                ? KEYED_FILE_BYTES
+                : IcebergSetting.ICEBERG_FILE_BYTES.numberIn(settings(), 1 << 20, 4L << 30);
+    }
+
     LakeDescription description(LakePlace place, int formatVersion) {
         Map<String, String> settings = settings();
         return new LakeDescription(layout().schema(), new IcebergPartitioning(table).fields(), key(), binaryColumns(),
                 formatVersion,
-                place,
-                IcebergSetting.ICEBERG_FILE_BYTES.numberIn(settings, 1 << 20, 4L << 30),
+                place, fileBytes(),
                 Duration.ofMillis(IcebergSetting.ICEBERG_SNAPSHOT_LIFETIME_MS.numberIn(settings, 0,
                         Duration.ofDays(36_500).toMillis())));
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Incremental views on two shards write to Iceberg tables in a shared directory, and pyiceberg reads them. */
@@ -77,6 +78,28 @@ final class KeyedLakeIT {
         try (Stream<Path> files = Files.walk(dir.resolve("files").resolve(name))) {
             return files.filter(file -> file.endsWith("after-0-0.parquet")).count();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"small, '', 2", "large, 'iceberg_file_bytes = 268435456,', 1"})
+    void endsItsFilesSoonerThanATableWithoutAKeyUnlessItHasTheSetting(String name, String setting, long fileCount)
+            throws Exception {
+        node.run("CREATE DATABASE " + name, "CREATE TABLE " + name + ".stored (id Int32) ENGINE = ReplacingMergeTree ORDER BY id",
+                "INSERT INTO " + name + ".stored SELECT number FROM numbers(50000)",
+                "CREATE TABLE %1$s.lake (id Int32, noise Array(Int64)) ENGINE = IcebergLocal('%1$s') ORDER BY id SETTINGS %2$s iceberg_shared_directory = 1"
+                        .formatted(name, setting),
+                "CREATE TABLE %1$s.orders AS %1$s.stored ENGINE = Distributed(default, %1$s, stored, id)"
+                        .formatted(name),
+                """
+                        CREATE MATERIALIZED VIEW %1$s.view REFRESH EVERY 1 YEAR INCREMENTAL TO %1$s.lake
+                        AS SELECT id, arrayMap(i -> toInt64(cityHash64(id, i)), range(150)) AS noise FROM %1$s.orders"""
+                        .formatted(name));
+        assertThat(node.ask("SYSTEM WAIT VIEW " + name + ".view")).isEmpty();
+        try (Stream<Path> files = Files.walk(dir.resolve("files").resolve(name))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".parquet")).count()).as("files for 60 MB")
+                    .isEqualTo(fileCount);
+        }
+        node.run("DROP DATABASE " + name + " SYNC");
     }
 
     @ParameterizedTest
