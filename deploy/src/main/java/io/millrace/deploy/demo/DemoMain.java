@@ -6,6 +6,7 @@ import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
 import io.millrace.deploy.local.TemporaryDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +34,13 @@ public final class DemoMain {
                 ? TemporaryDirectory.create(Path.of(System.getProperty("java.io.tmpdir")))
                 : null;
         Path directory = temporary == null ? Objects.requireNonNull(keep) : temporary.path();
+        Path files = Files.createDirectories(directory.resolve("files")).toAbsolutePath();
         Screen screen = Screen.ofSystem();
         AtomicBoolean done = new AtomicBoolean();
         LocalCluster cluster = LocalCluster.in(directory)
                 .nodes(shards.nodeCount())
                 .shards(shards.shardCount())
+                .sharedFiles(files)
                 .preferredHttpPort(FIRST_HTTP_PORT)
                 .preferredTcpPort(FIRST_TCP_PORT)
                 .preferredBrokerPort(BROKER_PORT)
@@ -68,13 +71,13 @@ public final class DemoMain {
         if (options.exit) {
             return Tool.OK;
         }
-        invite(screen, options, cluster);
+        invite(screen, options, cluster, files);
         done.set(true);
         watch(screen, cluster);
         return Tool.FAILED;
     }
 
-    private static void invite(Screen screen, DemoOptions options, LocalCluster cluster) {
+    private static void invite(Screen screen, DemoOptions options, LocalCluster cluster, Path files) {
         List<LocalNode> nodes = cluster.nodes();
         String first = nodes.getFirst().http().toString();
         LocalNode last = nodes.getLast();
@@ -97,6 +100,7 @@ public final class DemoMain {
                 + " --kind user --topic clicks --events 100k");
         screen.line("  its pipeline:  ./millrace pipe --port " + nodes.getFirst().httpPort() + " " + cluster.bootstrap()
                 + " clicks --create");
+        screen.line("  your files:    " + files + "  (user_files_path and format_schema_path of all nodes)");
         screen.line("  native port:   clickhouse-client --port " + nodes.getFirst().tcpPort());
         screen.line("  the cluster:   ./millrace admin --port " + nodes.getFirst().rpcPort() + " members");
         for (LocalNode node : nodes) {

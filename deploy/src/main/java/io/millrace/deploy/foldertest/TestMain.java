@@ -100,11 +100,14 @@ public final class TestMain {
         Path files = data.toAbsolutePath().resolve("files");
         copy(samples, files);
         // With any entry in remote_url_allow_hosts, the node refuses all other hosts of lakes, s3() and dictionaries.
-        String settings = "user_files_path: " + quoted(files) + "\nformat_schema_path: " + quoted(files)
-                + "\nremote_url_allow_hosts:\n  host: '"
-                + registry.address() + "'\n";
+        String settings = "remote_url_allow_hosts:\n  host: '" + registry.address() + "'\n";
         List<TestResult> results = new ArrayList<>();
-        try (LocalCluster cluster = LocalCluster.in(data).nodes(1).nodeYaml(settings).forShortRun().build()) {
+        try (LocalCluster cluster = LocalCluster.in(data)
+                .nodes(1)
+                .sharedFiles(files)
+                .nodeYaml(settings)
+                .forShortRun()
+                .build()) {
             out.println("Starting a broker and a node.");
             cluster.startAll();
             try (NodeSession node = NodeSession.local(cluster.nodes().getFirst().httpPort())) {
@@ -143,9 +146,5 @@ public final class TestMain {
                 Files.copy(each, to.resolve(from.relativize(each)));
             }
         }
-    }
-
-    private static String quoted(Path path) {
-        return "'" + path.toString().replace("'", "''") + "'";
     }
 }

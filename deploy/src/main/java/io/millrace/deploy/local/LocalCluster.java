@@ -81,7 +81,7 @@ public final class LocalCluster implements AutoCloseable {
             String shard = String.format(Locale.ROOT, "%02d", i * builder.shardCount / builder.nodeCount + 1);
             Path config = layout.writeConfig(name, shard, httpPort, rpcPort, transferPort, zooKeeperPort,
                     SESSION_TIMEOUT_MS,
-                    "tcp_port: " + tcpPort + "\n" + builder.nodeYaml);
+                    "tcp_port: " + tcpPort + "\n" + builder.filesYaml + builder.nodeYaml);
             LocalProcess process = new LocalProcess(name,
                     layout.command(builder.nodeHeapMb,
                             Stream.concat(quick.stream(), builder.nodeJvmOptions.stream()).toList(),
@@ -332,6 +332,7 @@ public final class LocalCluster implements AutoCloseable {
         private int preferredBrokerPort;
         private Duration startTimeout = Duration.ofSeconds(90);
         private String nodeYaml = "";
+        private String filesYaml = "";
         private boolean isShortRun;
         private List<String> nodeJvmOptions = List.of();
         private List<String> brokerSettings = List.of();
@@ -384,6 +385,13 @@ public final class LocalCluster implements AutoCloseable {
         /** Text added to every node's configuration, top-level keys in YAML. */
         public Builder nodeYaml(String yaml) {
             nodeYaml = yaml;
+            return this;
+        }
+
+        /** One directory for the user's files and for the schemas of formats, which all nodes share. Otherwise each node has its own. */
+        public Builder sharedFiles(Path files) {
+            filesYaml = "user_files_path: %1$s\nformat_schema_path: %1$s\n"
+                    .formatted(LocalLayout.quoted(files.toAbsolutePath().toString()));
             return this;
         }
 

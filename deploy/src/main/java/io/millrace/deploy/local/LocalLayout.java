@@ -109,7 +109,7 @@ record LocalLayout(Path directory, Path java, String classPath) {
         return file;
     }
 
-    private static String quoted(String text) {
+    static String quoted(String text) {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 }

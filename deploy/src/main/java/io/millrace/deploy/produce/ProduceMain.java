@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
         partitions; a missing one is created. Events depend only on the seed and their
         index: --from continues where an earlier run ended, and the same command always
         sends the same bytes. Event i goes to topic partition i modulo their number.
+        With --events 0, it only creates the topic.
         """, footer = """
 
         Examples
@@ -83,10 +84,11 @@ public final class ProduceMain {
         });
         double seconds = Math.max(1e-3, (System.nanoTime() - startNs) / 1e9);
         if (!isQuiet) {
-            System.out.println(String.format(Locale.ROOT,
-                    "%,d %s events in %s topic %s, %d partitions, on %s: %.1f s, %,.0f events/s%s", count, kind,
-                    found.isNew() ? "the new" : "the", topic, found.partitions(), bootstrap, seconds, count / seconds,
-                    expected == null ? "" : "; record in " + expected));
+            String place = "%s topic %s, %d %s, on %s".formatted(found.isNew() ? "the new" : "the", topic,
+                    found.partitions(), found.partitions() == 1 ? "partition" : "partitions", bootstrap);
+            System.out.println(count == 0 ? (found.isNew() ? "Created " : "Found ") + place
+                    : String.format(Locale.ROOT, "%,d %s events in %s: %.1f s, %,.0f events/s%s", count, kind, place,
+                            seconds, count / seconds, expected == null ? "" : "; record in " + expected));
         }
         return Tool.OK;
     }

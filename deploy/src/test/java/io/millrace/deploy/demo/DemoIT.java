@@ -3,6 +3,8 @@ package io.millrace.deploy.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +61,11 @@ class DemoIT {
         try {
             long killed = Long.parseLong(await(demo, "node1: .* pid (\\d+)"));
             await(demo, "(Running until Ctrl-C)");
+            Files.writeString(Path.of(await(demo, "your files: +(.*?)  [(]"), "answer.csv"), "42\n");
+            URI query = URI.create(await(demo, "node1: +(http\\S+)") + "?query=SELECT+*+FROM+file('answer.csv')");
+            try (InputStream answer = query.toURL().openStream()) {
+                assertThat(answer).hasContent("42");
+            }
             ProcessHandle.of(killed).orElseThrow().destroyForcibly();
             String[] command = await(demo, "bring it back: +\\./millrace (server --config .*)\\R").split(" ", 3);
             again = java(directory.resolve("again"), "io.millrace.server.main.Main", command[0], command[1],
