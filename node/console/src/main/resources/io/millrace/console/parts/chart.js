@@ -80,7 +80,8 @@ function optionsOf({ series, kind = 'time', xName, names = [], isUtc, isRecent, 
   return {
     width,
     height,
-    padding: [10, 20, 0, 0],
+    // The last tick may stand at the right end, with half of its text beyond it.
+    padding: [10, isRecent ? 20 : 36, 0, 0],
     cursor: { y: false },
     ...(isUtc && { tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC') }),
     scales: {

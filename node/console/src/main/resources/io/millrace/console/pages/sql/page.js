@@ -48,7 +48,7 @@ export function Page({ params }) {
     handedSql.set(null);
     if (text !== null) {
       editor.current?.replace(text);
-      setView(handed?.chart ? 'Chart' : 'Table');
+      setView((handed ? handed.chart : params.get('view') === 'chart') ? 'Chart' : 'Table');
     }
     if (handed?.run) {
       void run();

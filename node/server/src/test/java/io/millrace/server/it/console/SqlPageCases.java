@@ -51,6 +51,13 @@ final class SqlPageCases {
         assertThat(browser.all(".u-legend .u-label")).extracting(WebElement::getText)
                 .containsExactly("city", "least", "most");
         browser.inspect("sql-bars");
+
+        browser.click("Table");
+        browser.open("sql?view=chart&query=SELECT+city,+count()+AS+hours+FROM+sales+GROUP+BY+city+LIMIT+2");
+        browser.await("the editor has the text", () -> inEditor(".cm-content").getText().endsWith("LIMIT 2"));
+        browser.click("Run");
+        browser.see("2 rows");
+        browser.find(".chart canvas");
     }
 
     void keepsValuesAsExactText() throws Exception {
