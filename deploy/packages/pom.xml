@@ -201,6 +201,7 @@
                 <data>
                   <type>directory</type>
                   <src>../../docs</src>
+                  <excludes>site,mkdocs/**,mkdocs</excludes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/doc/millrace</prefix>

@@ -28,7 +28,8 @@ final class PipelineChecks {
         }
         long reading = rows.stream().filter(row -> CONNECTED.contains(row.path("state").asText())).count();
         return List.of(reading == 0
-                ? Finding.of(Level.NOTE, "No table is reading well, so nothing is known of brokers and credentials.")
+                ? Finding.of(Level.NOTE,
+                        "No table is reading its topic now, so nothing is known of brokers and credentials.")
                 : Finding.ok(
                         "The brokers answer, and accept the credentials of " + Finding.count(reading, "table") + "."));
     }
