@@ -198,6 +198,11 @@ public final class PreparedParts implements AutoCloseable {
         requireRegistered(wanted());
     }
 
+    /** Returns whether the replica of a target is closed. It then stays so, because a table that is attached again gets a new replica. */
+    public boolean hasClosedTable() {
+        return targets.stream().anyMatch(each -> each.target().table().view().phase() == ReplicaPhase.CLOSED);
+    }
+
     /**
      * Frees the rows in memory, since the commit needs only the parts on disk. Afterwards {@link #rowCount} and {@link #droppedDuplicates}
      * find no rows.

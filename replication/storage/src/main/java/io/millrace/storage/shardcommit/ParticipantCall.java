@@ -154,11 +154,7 @@ public final class ParticipantCall {
         PreparedParts parts = inserter.prepare(token, taken.targets());
         try {
             parts.forgetRows();
-            Retry.every(PAUSE)
-                    .call(Deadline.after(context.ticker(), REGISTRATION), List.of(RetriableException.class), () -> {
-                        parts.requireRegistered();
-                        return parts;
-                    }, (last, _) -> last);
+            awaitRegistered(parts);
         } catch (RuntimeException | Error e) {
             parts.close();
             throw e;
@@ -168,6 +164,22 @@ public final class ParticipantCall {
         batches.add(new Batch(parts, new QuorumInsert(parts, () -> tables, () -> quorum), taken.check(), held.size()));
         context.failpoints().reach(ShardCommitFailpoints.AFTER_PREPARE);
         return new ShardCommitMessage.Prepared(fenceToken, held);
+    }
+
+    /** A closed replica is not waited for. It would never register, and it cannot delete the parts later if the disk fills meanwhile. */
+    private void awaitRegistered(PreparedParts parts) {
+        Deadline deadline = Deadline.after(context.ticker(), REGISTRATION);
+        Retry retry = Retry.every(PAUSE);
+        while (true) {
+            try {
+                parts.requireRegistered();
+                return;
+            } catch (RetriableException e) {
+                if (parts.hasClosedTable() || !retry.pause(deadline)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     // Step 4: makes the parts that this node has written visible to queries, now that the calling node has committed them.

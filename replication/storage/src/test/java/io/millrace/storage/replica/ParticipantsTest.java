@@ -186,6 +186,18 @@ final class ParticipantsTest {
     }
 
     @Test
+    void partsForATableThatHasClosedAreDeletedWithoutAWait() {
+        faults.put(ShardCommitFailpoints.BEFORE_PREPARE, () -> b.rig.table.close(false));
+        long startNs = b.rig.ticker.nanoTime();
+
+        assertThatThrownBy(() -> a.insert(b)).hasMessageContaining("it is CLOSED");
+
+        awaitCalls(1);
+        assertThat(b.rig.ticker.nanoTime()).isEqualTo(startNs);
+        assertThat(b.rig.disk.parts()).isEmpty();
+    }
+
+    @Test
     void neitherACommitNorItsAbandonmentRaisesAFence() {
         int before = b.fenceVersion();
         assertThat(a.insert(a, b, c)).isInstanceOf(CommitOutcome.Committed.class);
