@@ -10,6 +10,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeType;
 import java.time.LocalDate;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -30,12 +31,13 @@ import java.util.stream.Stream;
  * @param read    the fields that the Kafka table declares, in its order
  * @param columns those of the target
  * @param added   those of them that are no fields
+ * @param copied  those of them that the structure has named after virtual columns, such as {@code _offset}, and that get their values
  * @param rowKey  the columns by which a later row replaces an earlier one; empty if all rows are kept
  * @param hidden  the fields that are left out, since they would hide a virtual column that the view needs
  * @param relied  by name, what Kafka Connect declares of the fields whose conversion depends on it
  */
 record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoice> columns,
-        Map<AddedColumn, ColumnChoice> added, List<String> rowKey, List<String> hidden,
+        Map<AddedColumn, ColumnChoice> added, List<ColumnChoice> copied, List<String> rowKey, List<String> hidden,
         Map<String, ConnectField> relied, LaterFields laterFields) {
     private static final int SORTED_DICTIONARIES = 2;
     /** With more values before it, the time would hardly narrow a search. */
@@ -90,7 +92,14 @@ record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoic
                 .map(VirtualColumn::columnName)
                 .collect(Collectors.toSet());
         Predicate<String> hides = name -> found.isPlain() && virtuals.contains(name);
+        List<ColumnChoice> copied = structure.orElse(List.of())
+                .stream()
+                .filter(column -> VirtualColumn.byName(column.name()).isPresent()
+                        && FieldSample.find(found.fields(), column.name()).isEmpty())
+                .map(column -> ColumnChoice.plain(column.name(), column.type(), "The Kafka table's virtual column"))
+                .toList();
         Optional<List<Field>> wanted = structure.map(given -> given.stream()
+                .filter(column -> find(copied, column.name()).isEmpty())
                 .filter(column -> added.values().stream().noneMatch(each -> each.name().equals(column.name())))
                 .toList());
         Envelope envelope = wanted.map(given -> namedByPosition(found, given)).orElse(found);
@@ -100,11 +109,11 @@ record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoic
         List<String> rowKey = added.containsKey(AddedColumn.KEY)
                 ? List.of(AddedColumn.KEY.in(found).name())
                 : keyFields;
-        List<ColumnChoice> columns = Stream.concat(stored.stream(), added.values().stream()).toList();
+        List<ColumnChoice> columns = Stream.of(stored, added.values(), copied).flatMap(Collection::stream).toList();
         check(stored, columns, rowKey);
         List<ColumnChoice> read = envelope.isPositional() ? allFields(envelope, stored)
                 : added.containsKey(AddedColumn.NEW_FIELDS) ? withLeftOut(envelope, stored) : stored;
-        return new TargetDesign(envelope, read, columns, added, rowKey,
+        return new TargetDesign(envelope, read, columns, added, copied, rowKey,
                 found.fields().stream().map(FieldSample::name).filter(hides).toList(), chooser.reliedOn(stored),
                 laterFields);
     }

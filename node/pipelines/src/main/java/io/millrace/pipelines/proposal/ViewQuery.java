@@ -97,6 +97,7 @@ record ViewQuery(TargetDesign design) {
                         .map(column -> aliased(column.conversion().apply(member(column.name())), column))
                         .toList());
         design.added().forEach((added, column) -> selected.add(aliased(filling(added, column), column)));
+        design.copied().forEach(column -> selected.add(aliased(reference(List.of(column.name())), column)));
         return "SELECT" + (selected.size() == 1 ? " " : INDENT) + String.join("," + INDENT, selected) + "\nFROM "
                 + SqlText.name(queue)
                 + qualifier().map(alias -> " AS " + alias).orElse("")

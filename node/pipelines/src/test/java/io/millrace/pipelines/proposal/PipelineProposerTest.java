@@ -148,6 +148,18 @@ final class PipelineProposerTest {
     }
 
     @Test
+    void aStructureGetsTheVirtualColumnsThatItNamesUnlessAFieldHasTheName() {
+        for (String shape : List.of("%s", "{\"op\":\"c\",\"source\":{\"db\":\"d\"},\"after\":%s}")) {
+            messages.clear();
+            String message = shape.formatted("{\"id\":1,\"_table\":\"own\"}");
+            add("", message);
+            Proposal proposal = propose(field("_offset", "UInt64"), field("id", "Int64"), field("_table", "String"),
+                    field("_topic", "String"), field("_headers.name", "Array(String)"));
+            assertThat(later(proposal, message)).startsWith("1|own|").endsWith("|9|shop.orders|[]");
+        }
+    }
+
+    @Test
     void fieldsWithoutNamesAreAllReadOrNamedByPosition() {
         format = "CSV";
         send(20, i -> i + ",text," + NOW.toEpochMilli());
