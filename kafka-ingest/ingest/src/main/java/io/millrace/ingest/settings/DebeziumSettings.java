@@ -39,7 +39,7 @@ public record DebeziumSettings(String placeholder, Optional<SourceHistory> histo
                 && MirrorLakeSettings.NAMES.stream().anyMatch(name -> !text.apply(name).isEmpty())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     MirrorLakeSettings.PLACE
-                            + " and its interval are settings of a mirrored database, in its table _topics."
+                            + " and its options are settings of a mirrored database, in its table _topics."
                             + " For one mirror, create an Iceberg table with ORDER BY, and an INCREMENTAL view TO it");
         }
         // A look into a topic has no format yet.

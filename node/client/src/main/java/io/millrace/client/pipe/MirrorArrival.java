@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.terminal.TextTable;
 import io.millrace.client.sql.ClientFailure;
 import io.millrace.client.sql.NodeSession;
+import io.millrace.sql.syntax.SqlText;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Waits until a mirrored database has its tables, and reports on them.
@@ -52,12 +55,14 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
 
     /** Waits until the lake has the rows that each table has now, or the table has an error. */
     void awaitLake(Duration maxWait) throws ClientFailure, InterruptedException {
-        progress.println("Waiting for the next commit to the lake.");
+        progress.println("Waiting for a commit to the lake.");
+        Set<String> asked = new HashSet<>();
         long now = node.rows("SELECT toUnixTimestamp(now()) AS now").getFirst().path("now").asLong();
         long startNs = System.nanoTime();
         while (true) {
             List<JsonNode> tables = node
-                    .rows("SELECT table, lake_error, lake_as_of > " + now + " AS is_written FROM " + status
+                    .rows("SELECT database, table, lake_error, lake_as_of > " + now + " AS is_written, lake_as_of <= "
+                            + now + " AND now() > " + now + " AS is_due FROM " + status
                             + " WHERE state != 'failing' ORDER BY table");
             List<JsonNode> failing = tables.stream()
                     .filter(table -> !table.path("lake_error").asText().isEmpty())
@@ -77,7 +82,24 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
                 }
                 return;
             }
+            for (JsonNode table : tables) {
+                if (table.path("is_due").asInt() == 1 && asked.add(table.path("table").asText())) {
+                    askForCommit(table);
+                }
+            }
             Thread.sleep(PAUSE);
+        }
+    }
+
+    /** Spares the user the wait for the schedule of the table's view. */
+    private void askForCommit(JsonNode table) throws InterruptedException {
+        String name = table.path("table").asText();
+        try {
+            var _ = node.rows("SYSTEM REFRESH VIEW " + SqlText.identifier(table.path("database").asText()) + "."
+                    + SqlText.identifier("_" + name + "_lake_view"));
+        } catch (ClientFailure e) {
+            progress.println(
+                    TextTable.oneLine(name + " is committed on its schedule, and not at once: " + e.getMessage()));
         }
     }
 

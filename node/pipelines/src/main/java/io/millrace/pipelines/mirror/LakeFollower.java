@@ -4,10 +4,16 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.ingest.settings.MirrorLakeSettings;
 import io.millrace.pipelines.naming.LakeRequest;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +56,20 @@ record LakeFollower(MirrorNode node, TableEntry topics, TableEntry status) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                problems.put(mirror.topic(), String.valueOf(e.getMessage()));
+                problems.put(mirror.topic(), e.getMessage() + adviceFor(e, settings));
             }
         }
         return problems;
+    }
+
+    /** The error for a directory on several nodes names a setting of the Iceberg table, which the user of a mirror does not write. */
+    private String adviceFor(RuntimeException failure, MirrorLakeSettings settings) {
+        return failure instanceof UserException refusal && refusal.code() == ErrorCode.SUPPORT_IS_DISABLED
+                && !settings.hasSharedDirectory() && lakeOf(settings).isDirectory()
+                        ? ". For a mirror, give " + MirrorLakeSettings.PLACE + " a URL in S3, or run ALTER TABLE "
+                                + SqlText.name(topics.name()) + " MODIFY SETTING " + MirrorLakeSettings.SHARED_DIRECTORY
+                                + " = 1"
+                        : "";
     }
 
     /** Returns false if there is nothing to do now. A mirror that is changing its table is left alone. */
@@ -63,7 +79,7 @@ record LakeFollower(MirrorNode node, TableEntry topics, TableEntry status) {
                 .filter(table -> MirrorState.of(table).plan() == null)
                 .flatMap(table -> MirrorTables.of(table, seen));
         Optional<String> statement = mirror
-                .flatMap(found -> new LakeDesign(found, seen, lakeOf(settings.place()), settings.intervalSeconds())
+                .flatMap(found -> new LakeDesign(found, seen, lakeOf(settings), settings.intervalSeconds())
                         .nextStatement());
         statement.ifPresent(_ -> node.context().failpoints().reach(MirrorFailpoints.BEFORE_LAKE_STATEMENT));
         statement.ifPresent(sql -> node.asDefinerOf(status)
@@ -78,8 +94,13 @@ record LakeFollower(MirrorNode node, TableEntry topics, TableEntry status) {
     }
 
     /** The statement that uses a collection checks the right to do so, and says if it is missing. */
-    private LakeRequest lakeOf(String place) {
-        return new LakeRequest(place, List.of(), Optional.ofNullable(node.tables().collections().get(place))
+    private LakeRequest lakeOf(MirrorLakeSettings settings) {
+        String place = settings.place();
+        List<Setting> given = settings.hasSharedDirectory()
+                ? List.of(new Setting(IcebergSetting.ICEBERG_SHARED_DIRECTORY.key(),
+                        new Literal.IntegerLiteral(BigInteger.ONE)))
+                : List.of();
+        return new LakeRequest(place, given, Optional.ofNullable(node.tables().collections().get(place))
                 .map(collection -> collection.entries().keySet())
                 .orElse(Set.of()), false);
     }

@@ -42,12 +42,17 @@ public record LakeRequest(String place, List<Setting> settings, Set<String> coll
         return has(IcebergSetting.STORAGE_CATALOG_URL);
     }
 
+    /** Whether the tables are written to a file system, also if a named collection has the path. */
+    public boolean isDirectory() {
+        return Kind.of(place) == Kind.DIRECTORY || collectionKeys.contains("path");
+    }
+
     /** A catalog chooses the folder itself. */
     public String engine(QualifiedName table) {
         String address = SqlText.string(hasCatalog() ? place : below(table));
         return switch (Kind.of(place)) {
             case COLLECTION ->
-                (collectionKeys.contains("path") ? "IcebergLocal(" : "IcebergS3(") + SqlText.identifier(place)
+                (isDirectory() ? "IcebergLocal(" : "IcebergS3(") + SqlText.identifier(place)
                         + (hasCatalog() ? "" : ", filename = " + SqlText.string(path(table, "/"))) + ")";
             case URL -> "IcebergS3(" + address + ")";
             case DIRECTORY -> "IcebergLocal(" + address + ")";

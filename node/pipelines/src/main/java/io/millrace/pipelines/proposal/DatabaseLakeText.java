@@ -2,6 +2,7 @@ package io.millrace.pipelines.proposal;
 
 import io.millrace.database.table.iceberg.IcebergArguments;
 import io.millrace.database.table.iceberg.IcebergSetting;
+import io.millrace.ingest.settings.MirrorLakeSettings;
 import io.millrace.pipelines.naming.LakeRequest;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
@@ -55,6 +56,10 @@ record DatabaseLakeText(LakeRequest request, String database) {
     Proposal.Line note() {
         return Proposal.Line.note("lakes", "",
                 "Each table with a key also gets an Iceberg table that stays equal to it: "
-                        + request.whereabouts(QualifiedName.of(database, "TABLE")) + ".");
+                        + request.whereabouts(QualifiedName.of(database, "TABLE")) + "."
+                        + (request.isDirectory()
+                                ? " On several nodes, all must see that directory, and the database needs "
+                                        + MirrorLakeSettings.SHARED_DIRECTORY + " = 1."
+                                : ""));
     }
 }

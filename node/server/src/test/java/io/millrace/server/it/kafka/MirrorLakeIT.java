@@ -6,6 +6,7 @@ import io.millrace.client.pipe.PipeCommand;
 import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.lake.iceberg.SmallCatalog;
 import io.millrace.server.it.lake.LakeLines;
+import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -99,13 +100,29 @@ final class MirrorLakeIT {
         PrintStream both = new PrintStream(text, true, StandardCharsets.UTF_8);
 
         int status = PipeCommand.run(new String[] {"--port", String.valueOf(node.httpPort()), broker.bootstrap(),
-            "bank.public.*", "--lake", "lake/", "--set", "kafka_mirror_lake_interval_seconds=5", "--create"}, both,
+            "bank.public.*", "--lake", "lake/", "--set", "kafka_mirror_lake_interval_seconds=86400", "--create"}, both,
                 both);
         node.run("DROP DATABASE bank SYNC");
 
         assertThat(text.toString(StandardCharsets.UTF_8)).contains("1 of 1 tables are in the lake");
         assertThat(status).isZero();
         assertThat(LakeLines.of(dir.resolve("files/lake/bank/accounts"))).hasSize(300);
+    }
+
+    @Test
+    void aDirectoryOnSeveralNodesIsRefusedWithAStatementThatAllowsIt(@TempDir Path own) throws Exception {
+        broker.createTopic("club.public.members", 1);
+        changes.send("club.public.members", 'c', 1, "'name':'Ada'");
+        try (ShardedCluster two = ShardedCluster.of(own, "user_files_path: " + dir.resolve("files") + "\n", 2)) {
+            TestNode first = two.node("s1r1");
+            changes.pipe(first, "club.public.*", ", lake = 'lake/', kafka_mirror_lake_interval_seconds = 1");
+            String advice = "SELECT extract(lake_error, 'ALTER TABLE .*') FROM club._status";
+            first.await(advice, "ALTER TABLE club._topics MODIFY SETTING kafka_mirror_lake_shared_directory = 1");
+
+            first.run(first.ask(advice));
+
+            first.await("SELECT name FROM file('lake/club/members/data/**/*.parquet', Parquet, 'name String')", "Ada");
+        }
     }
 
     @Test
