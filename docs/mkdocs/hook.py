@@ -287,4 +287,6 @@ def highlighted(code: Token) -> str:
         lexer = get_lexer_by_name(code.info.strip().partition(" ")[0] or "text")
     except ClassNotFound:
         lexer = get_lexer_by_name("text")
-    return highlight(code.content, lexer, HtmlFormatter(wrapcode=True))
+    # The style sheet wraps long lines of SQL. A table of results must keep its lines.
+    classes = "highlight language-sql" if "sql" in lexer.aliases else "highlight"
+    return highlight(code.content, lexer, HtmlFormatter(wrapcode=True, cssclass=classes))

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who comes in by which port of a node, as its configuration says: every line of the table in docs/operate/security.md. */
+/** Who comes in by which port of a node, as its configuration says: every line of the table in docs/reference/access.md. */
 @TestInstance(Lifecycle.PER_CLASS)
 final class DoorsIT {
     private static final String TABLE = """
@@ -211,7 +211,7 @@ final class DoorsIT {
 
     @Test
     void everyLineOfTheTableIsTrue() throws Exception {
-        assertThat(Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/operate", "security.md")))
+        assertThat(Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/reference", "access.md")))
                 .contains(TABLE);
         SoftAssertions lines = new SoftAssertions();
         for (String line : TABLE.lines().skip(2).toList()) {
