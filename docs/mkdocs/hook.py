@@ -283,10 +283,11 @@ def breakable(token: Token) -> Token:
 
 def highlighted(code: Token) -> str:
     """Returns a block of code as the HTML that Material expects. A block in an unknown language has no colours."""
+    language = code.info.strip().partition(" ")[0] or "text"
     try:
-        lexer = get_lexer_by_name(code.info.strip().partition(" ")[0] or "text")
+        lexer = get_lexer_by_name(language)
     except ClassNotFound:
         lexer = get_lexer_by_name("text")
     # The style sheet wraps long lines of SQL. A table of results must keep its lines.
-    classes = "highlight language-sql" if "sql" in lexer.aliases else "highlight"
+    classes = "highlight language-sql" if language == "sql" else "highlight"
     return highlight(code.content, lexer, HtmlFormatter(wrapcode=True, cssclass=classes))
