@@ -72,7 +72,7 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
                     .count();
             if (written + failing.size() == tables.size() || System.nanoTime() - startNs >= maxWait.toNanos()) {
                 progress.println(written + " of " + tables.size()
-                        + " tables are in the lake with all their rows. Later rows follow with each commit.");
+                        + " tables are in the lake, with the rows that have arrived. Later rows follow with each commit.");
                 failing.forEach(table -> progress.println(TextTable
                         .oneLine(table.path("table").asText() + " is not: " + table.path("lake_error").asText())));
                 if (written == 0 && !failing.isEmpty()) {

@@ -92,12 +92,7 @@ record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoic
                 .map(VirtualColumn::columnName)
                 .collect(Collectors.toSet());
         Predicate<String> hides = name -> found.isPlain() && virtuals.contains(name);
-        List<ColumnChoice> copied = structure.orElse(List.of())
-                .stream()
-                .filter(column -> VirtualColumn.byName(column.name()).isPresent()
-                        && FieldSample.find(found.fields(), column.name()).isEmpty())
-                .map(column -> ColumnChoice.plain(column.name(), column.type(), "The Kafka table's virtual column"))
-                .toList();
+        List<ColumnChoice> copied = virtualsIn(structure.orElse(List.of()), found);
         Optional<List<Field>> wanted = structure.map(given -> given.stream()
                 .filter(column -> find(copied, column.name()).isEmpty())
                 .filter(column -> added.values().stream().noneMatch(each -> each.name().equals(column.name())))
@@ -116,6 +111,23 @@ record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoic
         return new TargetDesign(envelope, read, columns, added, copied, rowKey,
                 found.fields().stream().map(FieldSample::name).filter(hides).toList(), chooser.reliedOn(stored),
                 laterFields);
+    }
+
+    /**
+     * Returns the columns of a structure that mean virtual columns. A name means a field instead if the messages have that field, or if it
+     * stands in the place of one that has no name. Virtual columns that need a setting of the Kafka table do not count.
+     */
+    private static List<ColumnChoice> virtualsIn(List<Field> structure, Envelope found) {
+        Predicate<Field> isField = column -> FieldSample.find(found.fields(), column.name()).isPresent();
+        Predicate<Field> isVirtual = column -> !isField.test(column) && VirtualColumn.byName(column.name())
+                .filter(virtual -> !virtual.isErrorColumn() && virtual != VirtualColumn.TOMBSTONE)
+                .isPresent();
+        boolean namesByPosition = found.isPositional() && !structure.stream().allMatch(isField.or(isVirtual));
+        return structure.stream()
+                .skip(namesByPosition ? found.fields().size() : 0)
+                .filter(isVirtual)
+                .map(column -> ColumnChoice.plain(column.name(), column.type(), "The Kafka table's virtual column"))
+                .toList();
     }
 
     /** A field that the structure leaves out is declared all the same, since it would be kept as a new one otherwise. */

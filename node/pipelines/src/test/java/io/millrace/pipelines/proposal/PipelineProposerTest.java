@@ -169,6 +169,10 @@ final class PipelineProposerTest {
         Proposal named = propose(field("id", "UInt8"), field("word", "String"), field("at", "DateTime64(3)"));
         assertThat(named.statement("view")).contains("fromUnixTimestamp64Milli(at");
         assertThat(note(named, "accepted")).isEqualTo("20");
+        Proposal virtual = propose(field("_key", "String"), field("word", "String"), field("at", "Int64"),
+                field("_offset", "UInt64"));
+        assertThat(later(virtual, "k,w,5")).isEqualTo("k|w|5|9");
+        assertThat(later(propose(field("c1", "UInt8"), field("_offset", "UInt64")), "1,w,5")).isEqualTo("1|9");
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * Ends the commit of a repeated block whose INSERT must fail. The error tells the client that nothing was inserted, so the block must not
- * reach a target that lacks it, such as that of a newer view. Immutable.
+ * reach a target that lacks it, such as that of a newer view. Outputs without transactions have got it before the commit. Immutable.
  *
  * @param refusalOf gives the error for a target that has had the block, if there is to be one
  */
