@@ -94,7 +94,9 @@ final class StepOrder {
         pause(tables);
         tables.stream().filter(hasRows.negate()).forEach(this::alter);
         renaming.forEach(this::modifyRenamed);
-        all.stream()
+        new ViewOrder(all, folder.database(), flows, object -> !comparisons.containsKey(object), this::mayPopulate)
+                .sort()
+                .stream()
                 .filter(wanted -> wanted.object().kind() == ObjectName.Kind.TABLE && !isTable(wanted))
                 .forEach(view -> createOrChangeView(view, renaming));
         renaming.forEach(table -> add(table,
@@ -146,6 +148,11 @@ final class StepOrder {
 
     private static boolean isRunByInserts(Wanted wanted) {
         return wanted.create() instanceof DdlStatement.CreateMaterializedView view && view.refresh() == null;
+    }
+
+    private boolean mayPopulate(Wanted wanted) {
+        ObjectComparison comparison = comparisons.get(wanted.object());
+        return isRunByInserts(wanted) && (comparison == null || viewStepsOf(comparison).needsReplacement());
     }
 
     private boolean isAlteredAsTable(ObjectComparison comparison) {

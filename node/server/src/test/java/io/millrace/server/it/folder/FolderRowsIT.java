@@ -1,0 +1,109 @@
+package io.millrace.server.it.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.server.main.ShardedCluster;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that {@code millrace apply} does not silently lose, change or double the rows that a cluster has already. */
+final class FolderRowsIT {
+    private static final String SOURCE = "CREATE TABLE src (id Int64) ORDER BY id;\n";
+    private static final String STAGES = "CREATE TABLE fin (id Int64) ORDER BY id;\nCREATE TABLE nul (id Int64) ENGINE = Null;\n";
+
+    @TempDir
+    private static Path dir;
+    private static EmbeddedBroker broker;
+    private static ShardedCluster cluster;
+
+    private TestFolder folder;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = new EmbeddedBroker(Map.of());
+        cluster = ShardedCluster.of(dir, "", 1);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        broker.close();
+    }
+
+    @BeforeEach
+    void makeFolder() throws Exception {
+        folder = new TestFolder(dir, cluster.node("s1r1"), broker.bootstrap());
+        broker.createTopic(folder.database, 1);
+    }
+
+    @AfterEach
+    void dropDatabase() throws Exception {
+        folder.ask("DROP DATABASE IF EXISTS " + folder.database);
+    }
+
+    /** Applies the table {@code src} together with more statements, and inserts the ids 1 and 2 into it. */
+    private void applyWithRows(String more) throws Exception {
+        folder.apply(SOURCE + more);
+        folder.sql("INSERT INTO $.src VALUES (1), (2)");
+    }
+
+    @Test
+    void theHistoryPassesThroughANullTableToAViewThatIsWrittenLater() throws Exception {
+        applyWithRows("");
+
+        String printed = folder.apply(SOURCE + STAGES + """
+                CREATE MATERIALIZED VIEW a TO nul AS SELECT id FROM src;
+                CREATE VIEW unrelated AS SELECT 1;
+                CREATE VIEW wanted AS SELECT toInt64(2) AS id;
+                CREATE MATERIALIZED VIEW b TO fin AS SELECT id FROM nul WHERE id IN (SELECT id FROM wanted);
+                """);
+
+        assertThat(folder.ask("SELECT id FROM $.fin")).isEqualTo("2");
+        assertThat(printed).containsSubsequence("[3/6] CREATE VIEW $.wanted", "[4/6] CREATE MATERIALIZED VIEW $.b",
+                "[5/6] CREATE MATERIALIZED VIEW $.a", "[6/6] CREATE VIEW $.unrelated");
+    }
+
+    @Test
+    void theHistoryOfAKafkaTableThatReadsPassesThroughANullTable() throws Exception {
+        folder.apply(SOURCE);
+        folder.sql(
+                "CREATE TABLE $.queue (id Int64) ENGINE = Kafka('%s', '%s', '%2$s', 'CSV')"
+                        .formatted(broker.bootstrap(), folder.database),
+                "CREATE MATERIALIZED VIEW $.loader TO $.src AS SELECT id FROM $.queue");
+        try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
+            producer.send(new ProducerRecord<>(folder.database, "1\n2".getBytes(StandardCharsets.UTF_8))).get();
+        }
+        assertThat(folder.ask("SELECT count() FROM $.src SETTINGS wait_for_kafka = 1")).isEqualTo("2");
+
+        folder.apply(SOURCE + STAGES + """
+                CREATE MATERIALIZED VIEW a TO nul AS SELECT id FROM queue;
+                CREATE MATERIALIZED VIEW b TO fin AS SELECT id FROM nul;
+                """);
+
+        assertThat(folder.ask("SELECT count() FROM $.fin")).isEqualTo("2");
+    }
+
+    @Test
+    void aViewStillComesAfterAViewThatItNeeds() throws Exception {
+        applyWithRows("");
+
+        assertThat(folder.apply(SOURCE + STAGES + """
+                CREATE TABLE mid (id Int64) ORDER BY id;
+                CREATE MATERIALIZED VIEW a TO mid AS SELECT id FROM src;
+                CREATE MATERIALIZED VIEW b TO nul AS SELECT id FROM mid;
+                CREATE MATERIALIZED VIEW c TO fin AS SELECT id FROM nul WHERE id IN (SELECT id FROM a);
+                """)).containsSubsequence("[4/6] CREATE MATERIALIZED VIEW $.a", "[5/6] CREATE MATERIALIZED VIEW $.c",
+                "[6/6] CREATE MATERIALIZED VIEW $.b");
+        assertThat(folder.ask("SELECT count() FROM $.fin")).isEqualTo("2");
+    }
+}
