@@ -283,16 +283,22 @@ record TableSteps(ObjectComparison comparison, PlanDraft draft, RowFacts rows) {
         draft.take(step);
     }
 
-    /** ALTER converts as CAST does, so a number that is too large wraps around without an error. */
+    /**
+     * Adds the values that another type would change to the loss of a step. ALTER, and a rebuild that does not compare, convert as CAST
+     * does, so a number that is too large wraps around without an error.
+     */
     private Step withChangedValues(Step step, CatalogColumn old, DataType type) {
         Optional<TableEntry> stored = draft.live().byUuid(table().uuid()).or(() -> draft.live().entry(table().name()));
         Optional<CatalogColumn> column = stored.flatMap(
                 table -> table.uuid().equals(table().uuid()) ? table.column(old.id()) : table.column(old.name()));
         OptionalLong count = column.isPresent() ? rows.countChanged(stored.orElseThrow(), column.get(), type)
                 : OptionalLong.empty();
-        return count.isEmpty() ? step.dropping("The values that " + type.text() + " cannot hold, if there are any.")
+        String earlier = step.loss().isEmpty() ? "" : step.loss() + " ";
+        return count.isEmpty()
+                ? step.dropping(earlier + "The values that " + type.text() + " cannot hold, if there are any.")
                 : count.getAsLong() == 0 ? step
-                        : step.dropping(count.getAsLong() + " values, which " + type.text() + " cannot hold.");
+                        : step.dropping(
+                                earlier + count.getAsLong() + " values, which " + type.text() + " cannot hold.");
     }
 
     private static DdlStatement.ColumnDefinition typeOf(CatalogColumn column) {
@@ -468,10 +474,18 @@ record TableSteps(ObjectComparison comparison, PlanDraft draft, RowFacts rows) {
                 + listed(Stream.concat(changed.stream(),
                         retyped.stream().map(column -> Property.Kind.COLUMN.named(column.name()))).toList())
                 + ", so all rows are copied. The former table stays for an hour.").over(table().name());
-        draft.rebuild(wanted().directives().compares() ? step
-                : step.with(QuerySettings.COMPARE_BEFORE_SWAP, false)
-                        .losing("The rows that the new key or engine combines."),
-                statement);
+        if (!wanted().directives().compares()) {
+            step = step.with(QuerySettings.COMPARE_BEFORE_SWAP, false)
+                    .losing("The rows that the new key or engine combines.");
+            // A job that compares fails at the first value that a new type would change. This one does not, so the plan counts them.
+            for (CatalogColumn column : retyped) {
+                CatalogColumn old = now().column(column.name()).orElseThrow();
+                if (old.isStored()) {
+                    step = withChangedValues(step, old, column.type());
+                }
+            }
+        }
+        draft.rebuild(step, statement);
     }
 
     void dropColumns() {

@@ -106,4 +106,19 @@ final class FolderRowsIT {
                 "[6/6] CREATE MATERIALIZED VIEW $.b");
         assertThat(folder.ask("SELECT count() FROM $.fin")).isEqualTo("2");
     }
+
+    @Test
+    void aKeyTypeThatWouldChangeValuesCountsAsADrop() throws Exception {
+        String table = "-- compare: no\nCREATE TABLE t (a UInt32, b UInt32) ORDER BY (a, b);";
+        folder.apply(table);
+        folder.sql("INSERT INTO $.t VALUES (300, 70000), (3, 80000)");
+        String narrow = table.replace("a UInt32", "a UInt8").replace("b UInt32", "b UInt16");
+
+        assertThat(folder.plan(narrow)).contains("REBUILD TABLE", "The rows that the new key or engine combines.",
+                "1 values, which UInt8 cannot hold", "2 values, which UInt16 cannot hold", "add --allow-drop");
+        assertThat(folder.apply(table.replace("UInt32", "UInt64"))).contains("REBUILD TABLE")
+                .doesNotContain("cannot hold");
+        folder.apply(narrow, "--allow-drop");
+        assertThat(folder.ask("SELECT max(a) FROM $.t")).isEqualTo("44");
+    }
 }
