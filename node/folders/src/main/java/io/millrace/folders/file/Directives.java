@@ -27,6 +27,7 @@ public record Directives(History history, boolean compares, Optional<QualifiedNa
     static final Directives NONE = new Directives(History.UNSAID, true, Optional.empty(), Map.of());
 
     private static final Pattern CHOICE = Pattern.compile("(?i)--\\s*(history|compare)\\s*:\\s*(\\w+)\\s*");
+    private static final Pattern CHOICE_START = Pattern.compile("(?i)--\\s*(history|compare)\\s*:");
     private static final Pattern RENAMED = Pattern
             .compile("(?i)--\\s*renamed\\s+from:?\\s+((?:`[^`]+`|\\w+)(?:\\.(?:`[^`]+`|\\w+))*)\\s*");
 
@@ -91,6 +92,12 @@ public record Directives(History history, boolean compares, Optional<QualifiedNa
                         formerName = Optional
                                 .of(QualifiedName.of(parts.size() > 1 ? parts.getFirst() : database, parts.getLast()));
                     }
+                } else {
+                    // A comment that only begins like a directive was probably meant as one, so it must not be ignored.
+                    require(!CHOICE_START.matcher(comment.text()).lookingAt(),
+                            "One word stands after the colon of this comment, and nothing may follow the word. Put a remark on a line of its own");
+                    require(!renamed.lookingAt(),
+                            "One name stands after '-- renamed from', and nothing may follow the name. Put a remark on a line of its own");
                 }
             } catch (UserException e) {
                 mistakes.accept(new Mistake(source.placeOf(comment.start()), e));

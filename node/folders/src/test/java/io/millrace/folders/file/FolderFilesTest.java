@@ -6,6 +6,7 @@ import io.millrace.folders.definition.ObjectName;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,5 +147,20 @@ final class FolderFilesTest {
                 CREATE MATERIALIZED VIEW v TO t AS SELECT a FROM u;
                 """, Map.of()).mistakes()).map(mistake -> mistake.place().toString())
                 .containsExactly("a.sql:1:1", "a.sql:3:3");
+    }
+
+    @Test
+    void textAfterTheWordOrNameOfACommentIsAMistake() {
+        String view = "\nCREATE MATERIALIZED VIEW v TO t AS SELECT a FROM u";
+        for (String comment : List.of("-- history: none (old rows are wrong)", "--History : keep.", "-- history:",
+                "-- compare: no -- the key is coarser", "-- renamed from w in May", "-- renamed from: `w x`, once")) {
+            assertThat(read(comment + view, Map.of()).mistakes()).as(comment).singleElement().satisfies(mistake -> {
+                assertThat(mistake.place()).hasToString("a.sql:1:1");
+                assertThat(mistake.error().code()).isEqualTo(ErrorCode.SYNTAX_ERROR);
+                assertThat(mistake.error()).hasMessageContaining("nothing may follow");
+            });
+        }
+        assertThat(only("-- history of orders: see the wiki\n-- It was renamed from w in May." + view, Map.of())
+                .directives()).isEqualTo(Directives.NONE);
     }
 }
