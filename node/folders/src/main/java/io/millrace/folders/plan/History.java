@@ -106,12 +106,12 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
         }
         boolean adds = occupied.isPresent()
                 || written.stream().anyMatch(table -> isShared.test(table) || (isNew(table) && hasRows(table)));
-        if (adds && !overwrites && written.stream().anyMatch(this::hasRows) && rows.hasFailedJob(wanted.name())) {
+        if (adds && !overwrites && written.stream().anyMatch(this::mayHaveRows) && rows.hasFailedJob(wanted.name())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "An earlier job of the view has failed, and may have left rows in a target that others write to."
                             + " See system.jobs. Delete those rows, and then add --overwrite");
         }
-        if (adds && !overwrites && written.stream().anyMatch(this::hasRows) && draft.wasDropped(wanted.object())) {
+        if (adds && !overwrites && written.stream().anyMatch(this::mayHaveRows) && draft.wasDropped(wanted.object())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "The view has been there before, so its target may have its history already."
                             + " Write '-- history: keep' or '-- history: reprocess' before it. Or delete its rows, and then add --overwrite");
@@ -212,15 +212,26 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
     }
 
     private boolean hasRows(TableEntry table) {
+        return liveNameOf(table).flatMap(rows::sizeOf).filter(size -> size.rowCount() > 0).isPresent();
+    }
+
+    private boolean mayHaveRows(TableEntry table) {
+        return hasRows(table) || isLiveTopicOrLake(table);
+    }
+
+    /** Whether it is a Kafka or Iceberg table that the cluster has already. A plan cannot count the rows that such a table has sent. */
+    private boolean isLiveTopicOrLake(TableEntry table) {
+        return (table.kind() == TableKind.KAFKA || table.kind() == TableKind.ICEBERG) && liveNameOf(table).isPresent();
+    }
+
+    /** Returns the name that a table has in the cluster. The result is empty if the plan has yet to create the table. */
+    private Optional<QualifiedName> liveNameOf(TableEntry table) {
         Optional<QualifiedName> stored = !table.name().isInnerTable() ? Optional.of(table.name())
                 : Optional.of(flows.wanted().writersOf(table.name()).getFirst().name())
                         .filter(view -> !view.equals(wanted.name()))
                         .flatMap(draft.live()::entry)
                         .flatMap(TableEntry::innerTable);
-        return stored.filter(name -> draft.live().entry(name).isPresent())
-                .flatMap(rows::sizeOf)
-                .filter(size -> size.rowCount() > 0)
-                .isPresent();
+        return stored.filter(name -> draft.live().entry(name).isPresent());
     }
 
     /** Refuses a view that takes over from another in a way that would give the target some rows twice. */

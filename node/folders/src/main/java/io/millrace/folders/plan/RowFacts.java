@@ -12,7 +12,10 @@ public interface RowFacts {
 
     record Size(long rowCount, long sizeBytes) {}
 
-    /** Returns the size of a table in all shards, counting one replica of each. It is empty for a table without parts. */
+    /**
+     * Returns the size of a table in all shards, counting one replica of each. The result is empty for a table that is not a MergeTree
+     * table, even if it has rows.
+     */
     Optional<Size> sizeOf(QualifiedName table);
 
     /** Counts the rows whose value would change with another type. The result is empty if the user may not read all rows. */

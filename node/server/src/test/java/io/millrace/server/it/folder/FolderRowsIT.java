@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that {@code millrace apply} does not silently lose, change or double the rows that a cluster has already. */
 final class FolderRowsIT {
@@ -120,5 +122,37 @@ final class FolderRowsIT {
                 .doesNotContain("cannot hold");
         folder.apply(narrow, "--allow-drop");
         assertThat(folder.ask("SELECT max(a) FROM $.t")).isEqualTo("44");
+    }
+
+    /** Returns the statement of a table {@code sink} whose rows leave the cluster. */
+    private static String sink(String engine) {
+        return engine.equals("Kafka") ? TestFolder.queue("sink", "id Int64", "CSV")
+                : "CREATE TABLE sink (id Int64) ENGINE = IcebergLocal('${db}');\n";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Kafka", "Iceberg"})
+    void aViewThatWasDroppedByHandDoesNotSendItsHistoryAgain(String engine) throws Exception {
+        String shared = sink(engine) + "CREATE MATERIALIZED VIEW other TO sink AS SELECT -id AS id FROM src;\n";
+        applyWithRows(shared);
+        String adding = SOURCE + shared
+                + "-- history: add\nCREATE MATERIALIZED VIEW copy TO sink AS SELECT id FROM src;";
+        folder.apply(adding);
+        folder.sql("DROP VIEW $.copy");
+
+        assertThat(folder.mistakesOf(adding)).contains("has been there before");
+        assertThat(folder.plan(adding, "--overwrite")).contains("POPULATE");
+    }
+
+    @Test
+    void aViewWhoseJobHasFailedDoesNotSendItsHistoryAgain() throws Exception {
+        String shared = sink("Kafka") + "CREATE MATERIALIZED VIEW other TO sink AS SELECT -id AS id FROM src;\n";
+        applyWithRows(shared);
+        String adding = SOURCE + shared
+                + "-- history: add\nCREATE MATERIALIZED VIEW copy TO sink AS SELECT id FROM src WHERE NOT throwIf(id = 2);";
+        folder.write("schema.sql", adding);
+        folder.run("apply", "--yes").expect(1);
+
+        assertThat(folder.mistakesOf(adding)).contains("An earlier job of the view has failed");
     }
 }
