@@ -89,8 +89,11 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
                 .filter(table -> !table.kind().isView() && table.passesTo().isEmpty() && table.kind() != TableKind.NULL)
                 .toList();
         Predicate<TableEntry> isShared = table -> flows.wanted().otherWriterOf(table, reached).isPresent();
+        // A topic or a lake counts as occupied if the comment says what to do about its rows. Otherwise POPULATE checks that it is empty.
+        boolean saysKeepOrAdd = said() == Directives.History.KEEP || said() == Directives.History.ADD;
         Optional<TableEntry> occupied = written.stream()
-                .filter(table -> !isNew(table) && (hasRows(table) || isShared.test(table)))
+                .filter(table -> !isNew(table)
+                        && (hasRows(table) || isShared.test(table) || (saysKeepOrAdd && isLiveTopicOrLake(table))))
                 .findFirst();
         if (occupied.isPresent() && said() != Directives.History.ADD) {
             if (said() == Directives.History.UNSAID) {

@@ -155,4 +155,22 @@ final class FolderRowsIT {
 
         assertThat(folder.mistakesOf(adding)).contains("An earlier job of the view has failed");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Kafka", "Iceberg"})
+    void theOnlyViewOfATopicOrLakeFollowsItsHistoryComment(String engine) throws Exception {
+        String flag = "allow_populate_into_non_empty_table";
+        String view = "CREATE MATERIALIZED VIEW copy TO sink AS SELECT id FROM src;";
+        String tables = SOURCE + sink(engine);
+        applyWithRows("");
+        assertThat(folder.plan(tables + "-- history: keep\n" + view)).as("a new target").contains("POPULATE");
+        folder.apply(tables);
+        folder.sql("INSERT INTO $.sink VALUES (7)");
+
+        assertThat(folder.plan(tables + view)).contains("POPULATE").doesNotContain(flag);
+        assertThat(folder.plan(tables + "-- history: keep\n" + view)).doesNotContain("POPULATE");
+        assertThat(folder.apply(tables + "-- history: add\n" + view)).contains("POPULATE", flag);
+        folder.sql("DROP VIEW $.copy");
+        assertThat(folder.mistakesOf(tables + "-- history: add\n" + view)).contains("has been there before");
+    }
 }
