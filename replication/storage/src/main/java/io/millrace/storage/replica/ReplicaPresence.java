@@ -1,6 +1,7 @@
 package io.millrace.storage.replica;
 
 import io.millrace.coordination.ephemeral.Hold;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaRegistry;
@@ -30,10 +31,12 @@ final class ReplicaPresence {
     /**
      * Creates the table if needed, and registers the replica. Returns what it has published, or nothing if the path belongs to
      * another table.
+     *
+     * @param hasApplied whether this replica has applied entries of the log. It then never creates the table, which may have been dropped
+     *     a moment ago, because an empty log would use their indexes again
      */
-    Optional<ReplicaState> enter(Runnable onLogChange) {
-        TableSchema schema = new TableSchema(spec.layout().schemaVersion(), spec.schemaText());
-        if (!new Tables(context.znodes()).create(spec.path(), spec.tableId().toString(), schema)) {
+    Optional<ReplicaState> enter(boolean hasApplied, Runnable onLogChange) {
+        if (!(hasApplied ? findTable() : createTable())) {
             return Optional.empty();
         }
         ReplicaState published = registry.register(spec.replica(), context.fence().node());
@@ -47,6 +50,19 @@ final class ReplicaPresence {
             watch = log.watch(onLogChange);
         }
         return Optional.of(published);
+    }
+
+    private boolean createTable() {
+        return new Tables(context.znodes()).create(spec.path(), spec.tableId().toString(),
+                new TableSchema(spec.layout().schemaVersion(), spec.schemaText()));
+    }
+
+    private boolean findTable() {
+        return new Tables(context.znodes()).head(spec.path())
+                .orElseThrow(() -> new RetriableException("the table at " + spec.path() + " was dropped just now"))
+                .value()
+                .incarnation()
+                .equals(spec.tableId().toString());
     }
 
     void leave() {

@@ -378,13 +378,13 @@ public final class TableReplica {
         if (standing.foreignLog().isPresent()) {
             return 1;
         }
-        Optional<ReplicaState> published = presence.enter(this::lookSoon);
+        long appliedIndex = state.progress().appliedIndex();
+        Optional<ReplicaState> published = presence.enter(appliedIndex != TableLog.START, this::lookSoon);
         if (published.isEmpty()) {
             lastError = "path " + spec.path()
                     + " in ZooKeeper belongs to another table; drop that one, or choose another path";
             return 0;
         }
-        long appliedIndex = state.progress().appliedIndex();
         standing.setAwaitsPeer(appliedIndex != TableLog.START && log.firstKeptIndex() > appliedIndex + 1);
         noteOlderDisk(published.get().appliedIndex());
         firstFill.join(this::settledEnd);

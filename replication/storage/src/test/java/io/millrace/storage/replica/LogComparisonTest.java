@@ -21,7 +21,10 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica meets a log that is not the one it has applied. A second ZooKeeper stands for a restored one. */
 final class LogComparisonTest {
@@ -171,6 +174,26 @@ final class LogComparisonTest {
         assertThat(tables.create(PATH, TABLE.toString(), new TableSchema(0, "a UInt64"))).isTrue();
         a.table.standing().compareWithLog();
         assertThat(a.table.standing().foreignLog().orElseThrow()).contains("ends before entry 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void aTableThatIsDroppedWhileItsReplicaRegistersIsNotCreatedAgain(int requestsBefore) {
+        ReplicaRig before = withInserts(zooKeeper, "a", 2);
+        before.znodes.close();
+        ReplicaRig a = new ReplicaRig(zooKeeper, "a", before.disk.takenOver(new Random(0)));
+        AtomicInteger requests = new AtomicInteger();
+        a.breakAt(_ -> {
+            if (requests.getAndIncrement() == requestsBefore) {
+                new Tables(zooKeeper.connect()).drop(PATH, TABLE.toString());
+            }
+            return false;
+        });
+
+        a.follow();
+
+        assertThat(requests).hasValueGreaterThan(requestsBefore);
+        assertThat(zooKeeper.connect().read(PATH.log())).isEmpty();
     }
 
     @Test
