@@ -18,6 +18,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,13 +78,15 @@ final class ShardBinding implements FragmentReader.Binding {
 
     /**
      * The initiator may have planned the query before a statement changed the column's type. A value that the former type cannot hold must
-     * then fail the query, where a plain cast would wrap it around.
+     * then fail the query, where a plain cast would wrap it around. A float is only rounded, which a Distributed table may ask for by its own type.
      */
     private static Bound column(ExpressionBinder binder, String name, DataType wanted) {
         Expression column = Expression.Identifier.of(name);
         Bound own = binder.bind(column);
-        return TypeTraits.plain(own.type()).equals(TypeTraits.plain(wanted)) ? own
-                : binder.bind(
-                        Expression.FunctionCall.of("accurateCast", column, new Literal.StringLiteral(wanted.text())));
+        return TypeTraits.plain(own.type()).equals(TypeTraits.plain(wanted))
+                || NumberRules.isFloating(TypeTraits.plain(wanted)) ? own
+                        : binder.bind(
+                                Expression.FunctionCall.of("accurateCast", column,
+                                        new Literal.StringLiteral(wanted.text())));
     }
 }

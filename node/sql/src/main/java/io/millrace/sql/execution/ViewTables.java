@@ -7,30 +7,36 @@ import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables as the query of a materialized view finds them. Used for one analysis, by one thread.
  *
  * @param block    what the name of the view's source means, unless the query reaches it indirectly
  * @param isDirect whether the names are those that the query spells out itself
- * @param isFound  whether the source was opened before. The first table of a query is its source, even inside {@code view(…)}
+ * @param wasFirstDirect how the source was opened first; null before that. The first table of a query is its source, even inside
+ *     {@code view(…)}. Its name then means the block everywhere, or a second {@code view(…)} would bring the stored rows again
  * @param others   gets the name of each table that is opened and is not the block
  */
-record ViewTables(BlockInFlight block, boolean isDirect, AtomicBoolean isFound, TableResolver tables,
+record ViewTables(BlockInFlight block, boolean isDirect, AtomicReference<@Nullable Boolean> wasFirstDirect,
+        TableResolver tables,
         Consumer<String> others)
         implements
             TableResolver {
     ViewTables(BlockInFlight block, TableResolver tables, Consumer<String> others) {
-        this(block, true, new AtomicBoolean(), tables, others);
+        this(block, true, new AtomicReference<>(), tables, others);
     }
 
     @Override
     public Optional<TableSource> table(String database, String name) {
         boolean isSource = database.equals(block.definition().database()) && name.equals(block.definition().name());
-        if (isSource && (!isFound.getAndSet(true) || isDirect)) {
-            return Optional.of(block);
+        if (isSource) {
+            wasFirstDirect.compareAndSet(null, isDirect);
+            if (isDirect || Boolean.FALSE.equals(wasFirstDirect.get())) {
+                return Optional.of(block);
+            }
         }
         others.accept(name);
         Optional<TableSource> found = tables.table(database, name);
@@ -39,7 +45,7 @@ record ViewTables(BlockInFlight block, boolean isDirect, AtomicBoolean isFound, 
 
     @Override
     public TableResolver indirect() {
-        return new ViewTables(block, false, isFound, tables, others);
+        return new ViewTables(block, false, wasFirstDirect, tables, others);
     }
 
     @Override

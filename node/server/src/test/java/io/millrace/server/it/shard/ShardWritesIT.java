@@ -266,6 +266,15 @@ final class ShardWritesIT {
     }
 
     @Test
+    void aDistributedTableMayDeclareANarrowerFloat() throws Exception {
+        a().run("CREATE TABLE wide (n UInt8, f Float64) ORDER BY n",
+                "CREATE TABLE narrow (n UInt8, f Float32) ENGINE = Distributed(default, default, wide)");
+        b().run("INSERT INTO wide VALUES (1, 0.1)");
+
+        assertThat(a().ask("SELECT f FROM narrow")).isEqualTo("0.1");
+    }
+
+    @Test
     void aRepeatOfALostPartIsStoredAgainOrFailsIfAnotherShardHasTheBlock() throws Exception {
         create("lost", REPLICATED, "n");
         String spread = "INSERT INTO lost_all SETTINGS async_insert = 0 VALUES (1, 'a'), (2, 'a')";

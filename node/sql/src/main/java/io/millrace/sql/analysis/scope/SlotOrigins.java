@@ -31,7 +31,7 @@ public final class SlotOrigins {
         scans.put(slot, indexOn);
     }
 
-    /** The text index on a value in each table that it comes from; empty for a table that has none. */
+    /** The text index on a value in each table that it comes from; empty for a table that has none, and for a constant. */
     public Stream<Optional<TextIndexDefinition>> indexesOn(Bound value) {
         Set<Bound.Slot> slots = Parts.slotsOf(List.of(value));
         Map<Bound, List<Bound>> sources = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ public final class SlotOrigins {
                 .filter(copies::containsKey)
                 .forEach(slot -> sources.put(slot, Objects.requireNonNull(copies.get(slot)).get()));
         if (sources.isEmpty()) {
-            return slots.stream().limit(1).map(slot -> scans.getOrDefault(slot, _ -> Optional.empty()).apply(value));
+            return Stream.of(slots.stream().findFirst().map(scans::get).flatMap(indexOn -> indexOn.apply(value)));
         }
         int branchCount = sources.values().iterator().next().size();
         sources.values().removeIf(branches -> branches.size() != branchCount);
