@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
 import io.millrace.clustertests.process.Cluster;
@@ -55,11 +56,19 @@ final class VerificationIT {
                 CREATE TYPE mood AS ENUM ('a'); CREATE TABLE raced (id int PRIMARY KEY, m mood, v int); INSERT INTO raced SELECT i, 'a', 0 FROM generate_series(1, 10) i;
                 CREATE UNLOGGED TABLE long (id int PRIMARY KEY, v int); INSERT INTO long SELECT i, 0 FROM generate_series(1, 2000) i;
                 CREATE UNLOGGED TABLE grown (id int PRIMARY KEY, v text, secret text); INSERT INTO grown SELECT i, '', 'secret' FROM generate_series(1, 1000) i;
+                CREATE TABLE eu_orders (id int PRIMARY KEY); CREATE TABLE us_orders (id int PRIMARY KEY); INSERT INTO eu_orders VALUES (1); INSERT INTO us_orders VALUES (2);
+                CREATE TABLE heavy (id int PRIMARY KEY, v int, big text); INSERT INTO heavy SELECT 1, 0, string_agg(md5(i::text), '') FROM generate_series(1, 1000) i;
+                CREATE TABLE quiet (id int PRIMARY KEY, card text); INSERT INTO quiet VALUES (1, 'card');
                 CREATE UNLOGGED TABLE stale (id int PRIMARY KEY, v int, card text); INSERT INTO stale SELECT i, 0, 'card' FROM generate_series(1, 10) i;""");
         mirror = VerifiedMirror.create("shop", source, cluster, connect,
-                Map.of("column.mask.with.4.chars", "public.stale.card", "column.exclude.list", "public.grown.secret"));
+                Map.of("column.mask.with.4.chars", "public.stale.card,public.quiet.card", "column.exclude.list",
+                        "public.grown.secret",
+                        "transforms", "route", "transforms.route.type", "io.debezium.transforms.ByLogicalTableRouter",
+                        "transforms.route.topic.regex", ".*_orders", "transforms.route.topic.replacement",
+                        "shop.public.orders",
+                        "transforms.route.key.enforce.uniqueness", "false"));
         sql = mirror.sql();
-        mirror.awaitEqual(List.of("lagging", "raced", "long", "grown", "stale"));
+        mirror.awaitEqual(List.of("lagging", "raced", "long", "grown", "stale", "heavy"));
     }
 
     private static String counts(JsonNode row) {
@@ -118,6 +127,61 @@ final class VerificationIT {
         source.run("UPDATE raced SET v = 1 WHERE id = 3");
         mirror.requireSameRows(List.of("raced"));
         assertThat(sql.rows("SELECT * FROM moods SETTINGS wait_for_kafka = 1")).containsExactly(List.of("b", "8", "9"));
+    }
+
+    @Test
+    void aWrongLargeValueIsRepairedAlthoughAnUpdateCarriesItOn() throws Exception {
+        var _ = sql.run("ALTER TABLE shop.heavy UPDATE big = 'wrong' WHERE 1 SETTINGS mutations_sync = 2");
+        var _ = failpoint("arm", "repair.1.before=pause:600000");
+        try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
+            Future<JsonNode> repair = threads.submit(() -> mirror.verify("heavy", " REPAIR"));
+            Await.until("the repair is about to write", Programs.TIMEOUT,
+                    () -> Pattern.compile("repair.1.before +\\d+ +\\d+ +1 ").matcher(failpoint("list")).find());
+            source.run("UPDATE heavy SET v = 7");
+            Await.until("the change is committed", Programs.TIMEOUT, () -> sql.number("SELECT v FROM shop.heavy") == 7);
+            var _ = failpoint("disarm", "repair.1.before");
+
+            assertThat(counts(repair.get())).isEqualTo("repaired 0 0 1 1");
+        }
+        mirror.requireSameRows(List.of("heavy"));
+    }
+
+    @Test
+    void tablesThatShareATopicAreNotRepairedEvenIfTheyAreCalledOne() throws Exception {
+        String count = "SELECT count() FROM shop.orders";
+        Await.until("both tables have arrived", Mirror.TIMEOUT,
+                () -> sql.number("SELECT count() FROM shop._status WHERE table = 'orders'") == 1
+                        && sql.number(count) == 2);
+        var _ = sql.run("SYSTEM ANSWER MIRROR shop.orders 'treat the tables as one'");
+
+        JsonNode report = mirror.verify("orders", " REPAIR");
+
+        assertThat(counts(report)).isEqualTo("undecided 0 0 0 0");
+        assertThat(report.path("findings").asText()).contains("several source tables");
+        assertThat(sql.number(count)).isEqualTo(2);
+    }
+
+    @Test
+    void noTextIsRepairedUntilAMessageShowsWhetherItIsMasked() throws Exception {
+        Mirror.create(cluster, "shop.public.quie*", "--into", "later");
+        String card = "SELECT max(card) FROM later.quiet";
+        for (String table : List.of("shop", "later")) {
+            Await.until("the row has arrived", Mirror.TIMEOUT,
+                    () -> sql.number("SELECT count() FROM " + table
+                            + "._status WHERE table = 'quiet' AND snapshot = 'complete'") == 1);
+        }
+        Topics.deleteBelow(cluster.bootstrap(), "shop.public.quiet", List.of(-1L, -1L, -1L)); // -1 is the end
+        var _ = sql.run("ALTER TABLE later._topics MODIFY SETTING kafka_mirror_source = 'login'");
+        VerifiedMirror later = new VerifiedMirror("later", source, sql);
+
+        assertThat(later.verify("quiet", " REPAIR").path("findings").asText())
+                .contains("which columns the connector masks");
+        assertThat(sql.value(card)).isEqualTo("****");
+
+        source.run("INSERT INTO quiet VALUES (2, 'card')");
+        Await.until("the new row has arrived", Programs.TIMEOUT,
+                () -> sql.number("SELECT count() FROM later.quiet") == 2);
+        assertThat(counts(later.verify("quiet", " REPAIR"))).isEqualTo("equal 0 0 0 0");
     }
 
     @Test

@@ -87,7 +87,7 @@ public record SourceNotes(List<String> tables, List<String> unsent, Set<Flag> fl
 
     /** Returns these notes if they have the table, or have no room for it. */
     public SourceNotes withTable(String table) {
-        if (table.isEmpty() || tables.contains(table) || tables.size() == MAX_TABLES || has(Flag.ONE_TABLE)) {
+        if (table.isEmpty() || tables.contains(table) || tables.size() == MAX_TABLES) {
             return this;
         }
         SourceNotes next = new SourceNotes(plus(tables, table), unsent, flags, doubts, times, truncatedAt);

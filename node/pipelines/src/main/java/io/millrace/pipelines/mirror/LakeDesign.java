@@ -80,13 +80,14 @@ record LakeDesign(MirrorTables mirror, Catalog catalog, LakeRequest lake, long i
                 + SqlText.name(mirror.lakeName()) + " AS " + query();
     }
 
+    /** With the types that the key has in a lake. */
     private static List<Field> keyOf(TableEntry table) {
         return Objects.requireNonNull(table.storage().orderBy())
                 .expressions()
                 .stream()
                 .flatMap(each -> each instanceof Expression.Identifier name ? table.column(name.joined()).stream()
                         : Stream.empty())
-                .map(column -> new Field(column.name(), TypeTraits.plain(column.type())))
+                .map(column -> new Field(column.name(), LakeTypes.orText(TypeTraits.plain(column.type()))))
                 .toList();
     }
 

@@ -22,7 +22,7 @@ public final class MirrorFailpoints {
      */
     public static final String BEFORE_CREATING = "discover.1.before";
 
-    /** The numbers of this and the following names are steps of the package {@code verify}. */
+    /** The numbers in the names that begin with {@code repair} or {@code verify} are steps of the package {@code verify}. */
     public static final String BEFORE_REPAIR = "repair.1.before";
     public static final String AFTER_REPAIR_PARTS = "repair.1.after";
     public static final String BEFORE_REPAIR_COMMIT = "repair.3.before";

@@ -140,7 +140,9 @@ final class Diagnosis {
                     "A message that cannot be parsed, or that a view fails on, blocks " + partition.name()
                             + " at offset "
                             + partition.readOffset() + ".",
-                    "Mend the table or the view, keep such messages as dead letters, or seek past this one, which loses it.")
+                    "Mend the table or the view, keep such messages as dead letters, or seek past this one, which loses it."
+                            + " Widen a type first in the target, and then in the Kafka table."
+                            + " See docs/kafka/failed-messages.md#mend-a-blocked-pipeline.")
                     .because(errorAt(partition, facts));
             // A seek would also pass over the good messages before it that are not committed yet.
             return partition.position() == partition.readOffset()

@@ -22,10 +22,11 @@ import java.util.TreeSet;
  * @param columns by their names in the mirror
  * @param leftOut the source's columns that the messages lacked at the first look, or have lost while the source kept them
  * @param altered those that the connector masks, or sends in another form
+ * @param hasSeenMessage whether {@code altered} was ever taken from a message. Retention may have emptied the topic before the first look
  * @param hasPrimaryKey whether the mirror's key was the source's primary key then
  */
 public record KnownColumns(long tableId, long changeMs, Map<String, Known> columns, List<String> leftOut,
-        List<String> altered, boolean hasPrimaryKey) {
+        List<String> altered, boolean hasSeenMessage, boolean hasPrimaryKey) {
 
     /**
      * @param sourceType as the source names it, with NOT NULL
@@ -51,10 +52,10 @@ public record KnownColumns(long tableId, long changeMs, Map<String, Known> colum
                         .map(SourceField::name)
                         .filter(name -> history.layout().column(name).isEmpty())
                         .toList(),
-                List.of(),
+                List.of(), false,
                 Set.copyOf(history.key()).equals(Set.copyOf(table.primaryKey()))).following(history, table);
         return isAsking
-                ? new KnownColumns(-1, byName.changeMs, byName.columns, byName.leftOut, byName.altered,
+                ? new KnownColumns(-1, byName.changeMs, byName.columns, byName.leftOut, byName.altered, false,
                         byName.hasPrimaryKey).following(history, table)
                 : byName;
     }
@@ -88,16 +89,18 @@ public record KnownColumns(long tableId, long changeMs, Map<String, Known> colum
         return new KnownColumns(table.id(), history.changes().isEmpty() ? 0 : history.changes().getLast().at().timeMs(),
                 next,
                 lacking.stream().filter(name -> history.layout().column(name).isEmpty()).toList(), altered,
+                hasSeenMessage,
                 hasPrimaryKey);
     }
 
     /** Returns the record for a table that was found equal, whose columns therefore are those of their names. */
     KnownColumns confirmed(SourceHistory history, SourceTable table) {
-        return new KnownColumns(tableId, changeMs, Map.of(), leftOut, altered, hasPrimaryKey).following(history, table);
+        return new KnownColumns(tableId, changeMs, Map.of(), leftOut, altered, hasSeenMessage, hasPrimaryKey)
+                .following(history, table);
     }
 
     KnownColumns withAltered(List<String> names) {
-        return new KnownColumns(tableId, changeMs, columns, leftOut, names, hasPrimaryKey);
+        return new KnownColumns(tableId, changeMs, columns, leftOut, names, true, hasPrimaryKey);
     }
 
     static String typeOf(SourceField column) {

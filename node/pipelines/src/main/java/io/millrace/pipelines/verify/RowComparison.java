@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -28,15 +29,21 @@ final class RowComparison implements Suspects.Outcome {
 
     private final TablePair pair;
     private final ComparedColumns columns;
+    private final boolean mayBeMasked;
     private final long rowsPerSecond;
     private final StoredRun run;
     private final RangeScan scan;
     private final Set<String> unfitColumns = new TreeSet<>();
 
-    /** @param rowsPerSecond 0 for no limit */
-    RowComparison(TablePair pair, ComparedColumns columns, boolean hasSameOrder, long rowsPerSecond, StoredRun run) {
+    /**
+     * @param mayBeMasked whether a repair might copy a text that the connector keeps out of the messages
+     * @param rowsPerSecond 0 for no limit
+     */
+    RowComparison(TablePair pair, ComparedColumns columns, boolean hasSameOrder, boolean mayBeMasked,
+            long rowsPerSecond, StoredRun run) {
         this.pair = pair;
         this.columns = columns;
+        this.mayBeMasked = mayBeMasked;
         this.rowsPerSecond = rowsPerSecond;
         this.run = run;
         this.scan = new RangeScan(pair, columns, hasSameOrder, rowsPerSecond);
@@ -82,20 +89,35 @@ final class RowComparison implements Suspects.Outcome {
     }
 
     @Override
-    public void differ(RowPairs rows, int[] which, VersionedKeys seen, long latestTimeMs, ConnectorProof proof) {
+    public boolean differ(RowPairs rows, int[] which, VersionedKeys seen, long latestTimeMs, ConnectorProof proof) {
         IntStream.of(which).forEach(key -> rows.unfitColumn(key).ifPresent(unfitColumns::add));
         IntPredicate isRepaired = key -> run.repairs() && rows.unfitColumn(key).isEmpty();
         run.add(rows.findings(IntStream.of(which).filter(isRepaired.negate()).toArray()));
-        if (run.repairs() && which.length > 0 && latestTimeMs > proof.place().timeMs() + MOST_CLOCK_SKEW.toMillis()) {
-            // A repaired row would be above the changes that follow.
-            run.add(rows.findings(IntStream.of(which).filter(isRepaired).toArray()));
-            throw Undecided.warning("Nothing can be repaired until the source's clock reaches "
-                    + Instant.ofEpochMilli(latestTimeMs) + ", the time that the connector has given to a change.");
+        if (run.repairs() && which.length > 0) {
+            repairObstacle(latestTimeMs, proof).ifPresent(reason -> {
+                run.add(rows.findings(IntStream.of(which).filter(isRepaired).toArray()));
+                throw Undecided.warning(reason);
+            });
         }
         byte[] version = ChangePosition.versionAfter(latestTimeMs,
                 pair.mirror().history().noted().tables().indexOf(pair.table().name()) + 1);
-        run.add(RowFindings.ofChanged(new RowRepair(pair, columns, rows, seen, version, proof.ledgers())
-                .run(IntStream.of(which).filter(isRepaired).toArray(), run::commitRepair)));
+        int changedCount = new RowRepair(pair, columns, rows, seen, version, proof.ledgers())
+                .run(IntStream.of(which).filter(isRepaired).toArray(), run::commitRepair);
+        run.add(RowFindings.ofChanged(changedCount));
+        return changedCount > 0;
+    }
+
+    private Optional<String> repairObstacle(long latestTimeMs, ConnectorProof proof) {
+        if (mayBeMasked) {
+            return Optional.of(
+                    "Nothing can be repaired until a message shows which columns the connector masks, and the topic is empty."
+                            + " Change one row of the source table.");
+        }
+        // A repaired row would be above the changes that follow.
+        return latestTimeMs > proof.place().timeMs() + MOST_CLOCK_SKEW.toMillis()
+                ? Optional.of("Nothing can be repaired until the source's clock reaches "
+                        + Instant.ofEpochMilli(latestTimeMs) + ", the time that the connector has given to a change.")
+                : Optional.empty();
     }
 
     Collection<String> notes() {

@@ -27,8 +27,9 @@ final class Suspects {
          * @param which the keys of {@code rows} that differ
          * @param seen the keys of {@code rows} with their versions
          * @param latestTimeMs see {@link MirrorReads#latestTimeMs}, as it was before the proven place; 0 unless it is wanted
+         * @return whether one of the keys has got a change before it could be repaired
          */
-        void differ(RowPairs rows, int[] which, VersionedKeys seen, long latestTimeMs, ConnectorProof proof);
+        boolean differ(RowPairs rows, int[] which, VersionedKeys seen, long latestTimeMs, ConnectorProof proof);
     }
 
     private static final int MOST_LATER_ROUNDS = 5;
@@ -110,7 +111,7 @@ final class Suspects {
         }
         VersionedKeys proven = open;
         forSlices(proven.keys(),
-                (from, rows) -> confirm(rows, proven.slice(from, from + rows.count()), latestTimeMs, proof)); // step 5
+                (from, rows) -> again.add(confirm(rows, proven.slice(from, from + rows.count()), latestTimeMs, proof))); // step 5
         return Columns.concat(again);
     }
 
@@ -125,12 +126,16 @@ final class Suspects {
         return VersionedKeys.concat(parts);
     }
 
-    private void confirm(RowPairs rows, VersionedKeys seen, long latestTimeMs, ConnectorProof proof) {
+    /** Returns the keys whose large value differs, if a change has come in between. It may have carried the wrong value on. */
+    private Block confirm(RowPairs rows, VersionedKeys seen, long latestTimeMs, ConnectorProof proof) {
         pair.requireSame();
         IntPredicate isSame = seen.sameIn(rows.versions());
-        outcome.add(RowFindings.ofChanged(seen.only(isSame.negate()).count()));
-        outcome.differ(rows, IntStream.range(0, seen.count()).filter(isSame.and(rows::differs)).toArray(), seen,
+        outcome.add(
+                RowFindings.ofChanged(seen.only(key -> !isSame.test(key) && !rows.differsInLargeValue(key)).count()));
+        boolean wasOvertaken = outcome.differ(rows,
+                IntStream.range(0, seen.count()).filter(isSame.and(rows::differs)).toArray(), seen,
                 latestTimeMs, proof);
+        return seen.only(key -> rows.differsInLargeValue(key) && (wasOvertaken || !isSame.test(key))).keys();
     }
 
     /** Reads both sides for as many keys at a time as fit in memory. The taker gets the position of the first. */

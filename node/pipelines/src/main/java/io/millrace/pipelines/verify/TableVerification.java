@@ -24,6 +24,8 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.string.StringType;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -48,12 +50,13 @@ final class TableVerification {
     private static final int MOST_NOTES = 30;
     private static final int SAMPLED_MESSAGES = 4;
 
+    private static final String SEVERAL_TABLES = "The topic has changes of several source tables.";
+
     private record Ending(MirrorVerdict verdict, String reason, boolean isWarning) {}
 
     private final MirrorNode node;
     private final Function<SourceAddress, SharedSource> sources;
     private final Allowance allowance;
-    private final boolean isRequested;
     private final StoredRun run;
     private SourcedMirror mirror;
     private List<String> notes = List.of();
@@ -68,7 +71,6 @@ final class TableVerification {
         this.mirror = mirror;
         this.allowance = allowance;
         this.run = new StoredRun(verifications, mirror, node);
-        this.isRequested = run.isRequested();
     }
 
     void run() {
@@ -123,13 +125,18 @@ final class TableVerification {
                 .apply(mirror.addressFor(node.services().server().definers().of(tables.view()), node));
         SourceHistory history = tables.history();
         if (history.noted().hasSeveralTables()) {
-            throw Undecided.because("The topic has changes of several source tables.");
+            throw Undecided.because(SEVERAL_TABLES);
         }
-        Optional<SourceTable> found = source.use(connection -> mirror.sourceNames()
+        List<SourceTable> found = source.use(connection -> mirror.sourceNames()
                 .stream()
                 .flatMap(name -> connection.table(name).stream())
-                .findFirst()); // step 1
+                .limit(2)
+                .toList()); // step 1
         hasReachedSource = true;
+        if (found.size() > 1) {
+            // The user has called them one. But unlike after a rename, the rows of each would be extra rows for the other.
+            throw Undecided.because(SEVERAL_TABLES);
+        }
         notes = source.use(SourceConnection::serverNotes);
         if (found.isEmpty()) {
             return new Ending(history.noted().tables().isEmpty() ? MirrorVerdict.UNDECIDED : MirrorVerdict.DIFFERS,
@@ -137,7 +144,7 @@ final class TableVerification {
                             + ". It was dropped or renamed, or the connection leads to another database or may not see it.",
                     true);
         }
-        TablePair pair = new TablePair(new MirrorReads(node, tables, allowance), source, found.get(),
+        TablePair pair = new TablePair(new MirrorReads(node, tables, allowance), source, found.getFirst(),
                 mirror.settings().timeout());
         ColumnComparison comparison = comparisonOf(pair);
         notes = Stream.of(notes, pair.table().notes(), comparison.notes()).flatMap(List::stream).toList();
@@ -161,7 +168,7 @@ final class TableVerification {
             if (isChanging && deadline.isPassed()) {
                 throw Undecided.because("The mirror is changing its table.");
             }
-            if (!isChanging && (!isRequested || !mirror.isInSnapshot() || mirror.state().question() != null
+            if (!isChanging && (!run.isRequested() || !mirror.isInSnapshot() || mirror.state().question() != null
                     || deadline.isPassed())) {
                 return;
             }
@@ -249,6 +256,16 @@ final class TableVerification {
         throw new Redefined();
     }
 
+    /** Only the schema in a message says which texts the connector masks. */
+    private static boolean mayBeMasked(ColumnComparison comparison) {
+        return !comparison.known().hasSeenMessage() && comparison.history().layout().isDeclared()
+                && comparison.columns()
+                        .compared()
+                        .fields()
+                        .stream()
+                        .anyMatch(field -> TypeTraits.plain(field.type()) == StringType.STRING);
+    }
+
     private Ending compareRows(TablePair pair, ColumnComparison comparison) {
         comparison.keyObstacle().ifPresent(reason -> {
             throw Undecided.warning(reason);
@@ -258,8 +275,8 @@ final class TableVerification {
                 SourcedMirror.hashOf(List.of(SettingJson.text(comparison.history().with(SourceNotes.NONE)),
                         pair.mirror().local().uuid(), pair.table().id(), columns)),
                 node.gapsOf(pair.mirror().queue()).offsetCount());
-        RowComparison rows = new RowComparison(pair, columns, comparison.hasSameOrder(),
-                mirror.settings().rowsPerSecond().orElse(isRequested ? 0 : BACKGROUND_ROWS_PER_SECOND), run);
+        RowComparison rows = new RowComparison(pair, columns, comparison.hasSameOrder(), mayBeMasked(comparison),
+                mirror.settings().rowsPerSecond().orElse(run.isRequested() ? 0 : BACKGROUND_ROWS_PER_SECOND), run);
         try {
             rows.run();
         } finally {

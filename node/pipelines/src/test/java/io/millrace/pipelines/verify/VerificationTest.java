@@ -66,7 +66,7 @@ final class VerificationTest {
                 Optional.of(report), Optional.of(report), 8,
                 Optional.of(
                         new KnownColumns(9, 11, Map.of("a", new KnownColumns.Known(2, "integer", "Nullable(Int32)")),
-                                List.of("b"), List.of("c"), true)));
+                                List.of("b"), List.of("c"), true, true)));
         String golden = Utf8.resource(VerificationTest.class, "mirror-verification-1.txt").strip();
 
         assertThat(Verifications.CODEC.text(full)).isEqualTo(golden);

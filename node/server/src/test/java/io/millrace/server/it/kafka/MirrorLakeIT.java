@@ -126,6 +126,25 @@ final class MirrorLakeIT {
     }
 
     @Test
+    void aKeyThatTheLakeHasAsTextKeepsItsView() throws Exception {
+        broker.createTopic("vault.public.coins", 1);
+        String id = "{'type':'bytes','name':'org.apache.kafka.connect.data.Decimal','field':'id','optional':false,"
+                + "'parameters':{'scale':'0','connect.decimal.precision':'50'}}";
+        String row = "{'type':'struct','optional':true,'fields':[" + id + "],'field':'after'}";
+        changes.sendJson("vault.public.coins",
+                "{'schema':{'type':'struct','fields':[" + id + "]},'payload':{'id':'Bw=='}}",
+                "{'schema':{'type':'struct','fields':[" + row + "]},'payload':{'after':{'id':'Bw=='},"
+                        + "'source':{'ts_ms':1,'lsn':1},'op':'c','ts_ms':1}}");
+        changes.pipe(node, "vault.public.*", ", lake = 'lake/', kafka_mirror_lake_interval_seconds = 1");
+        node.await("SELECT type FROM system.columns WHERE database = 'vault' AND table = '_coins_lake'", "String");
+
+        // The mirror looks at its lake every three seconds, so this view has outlived two looks.
+        node.await("SELECT dateDiff('second', metadata_modification_time, now()) > 7 FROM system.tables"
+                + " WHERE database = 'vault' AND name = '_coins_lake_view'", "1");
+        node.run("DROP DATABASE vault");
+    }
+
+    @Test
     void keepsTheSettingsOfACatalogInANamedCollection() throws Exception {
         broker.createTopic("firm.public.staff", 1);
         changes.send("firm.public.staff", 'c', 1, "'name':'Ada'");
