@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
           ./millrace apply shop/ --yes --var brokers=kafka:9092
           ./millrace apply shop/ --allow-drop          also drop what the folder has made and no longer has
 
-        Comments in the files say what a plan must not guess:
+        Comments in the files say what a plan must not guess. Each has only the words on the left:
 
           -- renamed from amount     on the line of a column, or before the CREATE of a view or table
           -- history: keep           before a view with another query: its old rows stay

@@ -62,15 +62,18 @@ public final class PipeCommand {
             throw new ClientFailure(file + " is there already. Nothing was written.");
         }
         LocalFolder.create(folder, LocalFolder.usualName(folder));
+        // Variables hold for the whole folder, and another topic may have other brokers.
+        String prefix = LocalFolder.fileName(proposal.topic()).replaceAll("\\W", "_") + "_secret";
         AtomicInteger secretCount = new AtomicInteger();
         String text = Pattern.compile("\\[HIDDEN]|\\$(?=\\{\\w+})")
                 .matcher(proposal.withoutPasswords().text())
                 .replaceAll(found -> Matcher.quoteReplacement(
-                        found.group().equals("$") ? "$$" : "${secret" + secretCount.incrementAndGet() + "}"));
+                        found.group().equals("$") ? "$$" : "${" + prefix + secretCount.incrementAndGet() + "}"));
         Files.writeString(file, text);
         err.println("Wrote " + file + ". Nothing was created; millrace apply does that."
                 + (secretCount.get() == 0 ? ""
-                        : " Its secrets are variables: set MILLRACE_VAR_secret1, and so on, in the environment."));
+                        : " Its secrets are variables: set MILLRACE_VAR_" + prefix
+                                + "1, and so on, in the environment."));
     }
 
     private static void printTopics(List<JsonNode> topics, PrintStream out, PrintStream err) {

@@ -668,6 +668,21 @@ final class FoldersIT {
     }
 
     @Test
+    void pipeNamesTheSecretsOfEachTopicApart() throws Exception {
+        sendOne();
+        folder.apply("");
+        PrintStream none = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+
+        assertThat(PipeCommand.run(new String[] {broker.bootstrap(), folder.database, "--folder",
+            folder.directory.toString(), "--database", folder.database, "--port", Integer.toString(node.httpPort()),
+            "--set", "kafka_sasl_password=hunter2", "--set", "kafka_sasl_username=ann"}, none, none)).isZero();
+
+        assertThat(folder.directory.resolve(folder.database + ".sql")).content()
+                .contains("${" + folder.database + "_secret1}")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
     void markdownKeepsNamesAndCommentsAsText() throws Exception {
         String markdown = folder.plan("CREATE TABLE `<b>*` (x UInt8) ORDER BY x COMMENT '```'", "--markdown");
 
