@@ -48,8 +48,11 @@ public record ViewCursor(String view, long since, List<Long> bounds, Cause cause
         return new ViewCursor(view, CursorPhase.NO_BLOCK, List.of(), cause);
     }
 
+    /** A lost or repaired part is not forgotten for a change that keeps the rows' versions, because the view may not have learnt of it yet. */
     public ViewCursor brokenBy(Cause change) {
-        return broken(view, change);
+        boolean keepsCause = (cause == Cause.LOSS || cause == Cause.REPAIR)
+                && List.of(Cause.RELEASE, Cause.OPTIMIZE, Cause.MUTATION, Cause.MERGE_RULE).contains(change);
+        return broken(view, keepsCause ? cause : change);
     }
 
     /** Whether the table can still be read as it was at this index of its log. */

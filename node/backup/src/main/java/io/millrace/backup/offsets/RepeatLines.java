@@ -7,6 +7,7 @@ import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.plan.RestoredTable;
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.ChangeSenders;
 import io.millrace.catalog.definition.ForwardingTables;
 import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableArguments;
@@ -229,6 +230,7 @@ final class RepeatLines {
     void tellOutboxes() {
         for (RestoredTable table : facts.plan().tables()) {
             tellChanges(table.entry());
+            tellMissedDeletes(table.entry());
             long count = facts.backup().table(table.saved().uuid()).rowCount();
             if (count > 0 && table.loadsRows() && table.saved().kind() == TableKind.KAFKA) {
                 tellSentAgain(table.entry(),
@@ -256,6 +258,20 @@ final class RepeatLines {
                 .ifPresent(name -> lines.accept(OffsetCase.repeats(view.name(), view.name()
                         + " does not know what it has sent to " + name
                         + " since the backup. It may send those changes again, and takes none of them back. A table that is created anew gets all of its rows")));
+    }
+
+    /** A restored table is a new one to an incremental view that was not restored with it, so it gets that view's present rows on top of its own. */
+    private void tellMissedDeletes(TableEntry table) {
+        Catalog after = facts.after().catalog();
+        if (table.kind() == TableKind.MERGE_TREE && facts.startsAnew(table)) {
+            ChangeSenders.of(table.name(), after)
+                    .filter(view -> view.innerTable().flatMap(after::entry).filter(facts::startsAnew).isEmpty())
+                    .findFirst()
+                    .ifPresent(_ -> lines.accept(OffsetCase.repeats(table.name(), "The INCREMENTAL view that writes to "
+                            + table.name()
+                            + " is not restored. It sends all of its rows again, and no deletes for the rows that have"
+                            + " left it since the backup. Create the table anew in place of restoring it")));
+        }
     }
 
     private void tellSentAgain(TableEntry target, String what) {

@@ -2,8 +2,10 @@ package io.millrace.database.table;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.TtlClauses;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.definition.TableServices;
@@ -24,6 +26,9 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, C
     /** @param running the table as it is open here */
     void run(Catalog old, Catalog next, @Nullable TableEngine running) {
         boolean changesColumns = !after.keepsColumnsOf(before);
+        if (TtlClauses.of(after).changesRows()) {
+            IncrementalResults.refuseChange(after, after.name());
+        }
         if (after.kind() == TableKind.MERGE_TREE) {
             MergeTreeDefinition meaning = MergeTreeDefinition.of(after, services.storage().macros());
             checkSortingKey(meaning);

@@ -179,13 +179,12 @@ final class ChangeWriter implements AutoCloseable {
             return gathered.rowCount() >= BLOCK_ROWS || gathered.sizeBytes() >= BLOCK_BYTES;
         }
 
-        /** A key that lost digits could replace the row of another key, and a Decimal that did would be wrong without a sign of it. */
+        /** A key that lost digits could replace the row of another key, and a Decimal, or a number inside an array, would be wrong without a sign of it. */
         private void requireKept(Batch rows, Bound value, int position) {
             String name = columns.field(position).name();
             DataType type = columns.field(position).type();
-            if (TypeTraits.plain(value.type()).equals(TypeTraits.plain(type)) || !(key.contains(name)
-                    || (TypeTraits.plain(value.type()) instanceof DecimalType
-                            && TypeTraits.plain(type) instanceof DecimalType))) {
+            if (TypeTraits.plain(value.type()).equals(TypeTraits.plain(type))
+                    || !(key.contains(name) || (hasUncheckedDigits(value.type()) && hasUncheckedDigits(type)))) {
                 return;
             }
             Planning planning = sets.planning();
@@ -200,6 +199,12 @@ final class ChangeWriter implements AutoCloseable {
                                 + " that the column has in " + plan.table().entry().name()
                                 + ". Create the view, or the table after its TO, anew");
             }
+        }
+
+        /** Whether it has exact numbers that {@link #converted} does not check. */
+        private static boolean hasUncheckedDigits(DataType type) {
+            return !NumberRules.isInteger(TypeTraits.plain(type))
+                    && TypeTraits.contains(type, inner -> inner instanceof DecimalType || NumberRules.isInteger(inner));
         }
 
         /** The type of a source's column may have grown since the table was defined. An integer that no longer fits must not wrap around. */

@@ -15,6 +15,11 @@ import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.remote.LogRanges;
 import io.millrace.incremental.shape.Source;
 import io.millrace.incremental.shape.ViewShape;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SyntaxTrees;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +48,7 @@ record ViewLogs(String view, List<String> shards, Map<UUID, Table> tables) {
 
     static ViewLogs of(TableEntry view, TableEntry result, ViewShape shape, Catalog catalog, StorageServices storage) {
         Topology topology = storage.topologies().current();
-        ShardPaths paths = new ShardPaths(storage.context().znodes(), storage.macros());
-        Function<TableEntry, List<TablePath>> logs = table -> topology.shards()
-                .stream()
-                .map(shard -> paths.pathIn(table, shard))
-                .distinct()
-                .toList();
+        Function<TableEntry, List<TablePath>> logs = table -> pathsOf(table, topology, storage);
         Map<UUID, Table> tables = new LinkedHashMap<>();
         for (Source source : shape.sources()) {
             TableEntry entry = catalog.byUuid(source.uuid())
@@ -59,16 +59,37 @@ record ViewLogs(String view, List<String> shards, Map<UUID, Table> tables) {
                             .stream()
                             .anyMatch(any -> any.uuid().equals(source.uuid())
                                     && any.read().request().columns().contains(column.name())))
-                    .filter(column -> Optional.ofNullable(column.written().defaultExpression())
-                            .filter(value -> ExpressionTraits.findNondeterministic(value).isPresent()
-                                    || DictionaryUses.areIn(value))
-                            .isPresent())
+                    .filter(column -> hasUnfixedDefault(column, entry))
                     .map(CatalogColumn::id)
                     .toList();
             tables.put(source.uuid(), new Table(nameOf(entry, catalog), false, logs.apply(entry), unfixed));
         }
         tables.put(result.uuid(), new Table("the view's own table", true, logs.apply(result), List.of()));
         return new ViewLogs(view.uuid().toString(), topology.names(), tables);
+    }
+
+    /** Returns the logs of a MergeTree table in all shards. */
+    static List<TablePath> pathsOf(TableEntry table, Topology topology, StorageServices storage) {
+        ShardPaths paths = new ShardPaths(storage.context().znodes(), storage.macros());
+        return topology.shards().stream().map(shard -> paths.pathIn(table, shard)).distinct().toList();
+    }
+
+    /** Whether a part that lacks the column may give other values each time, by the column's own default or by one that this reads. */
+    private static boolean hasUnfixedDefault(CatalogColumn column, TableEntry table) {
+        Set<String> seen = new HashSet<>(Set.of(column.name()));
+        for (Deque<CatalogColumn> open = new ArrayDeque<>(List.of(column)); !open.isEmpty();) {
+            Expression value = open.poll().written().defaultExpression();
+            if (value != null) {
+                if (ExpressionTraits.findNondeterministic(value).isPresent() || DictionaryUses.areIn(value)) {
+                    return true;
+                }
+                table.columns()
+                        .stream()
+                        .filter(other -> SyntaxTrees.mentions(value, other.name()) && seen.add(other.name()))
+                        .forEach(open::add);
+            }
+        }
+        return false;
     }
 
     /** People know the table of a view by the name of the view. */

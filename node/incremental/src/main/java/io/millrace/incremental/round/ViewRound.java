@@ -2,7 +2,9 @@ package io.millrace.incremental.round;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.IncrementalResults;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.ViewCursor;
 import io.millrace.database.refresh.IncrementalRounds;
@@ -12,11 +14,13 @@ import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.StagedInsert;
 import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.incremental.shape.ChangeReceiver;
 import io.millrace.incremental.shape.Planning;
 import io.millrace.incremental.shape.ViewDefinition;
 import io.millrace.incremental.shape.ViewShape;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -230,10 +234,9 @@ public final class ViewRound {
                 Optional<String> reason, boolean isSwap) {
             long version = Math.max(highestVersion + 1, asOfMs);
             InsertPlanner planner = services.tables().inserts().planner();
-            boolean isReceiverNew = !last.receiver().isEmpty() && !last.receiver().equals(definition.receiverId());
             Optional<ChangeWriter.Target> target = definition.receiver()
                     .map(receiver -> new ChangeWriter.Target(receiver, planner.planTarget(receiver.table()),
-                            isReceiverNew));
+                            isNew(receiver)));
             try (ChangeWriter writer = new ChangeWriter(call, sets, definition.columns(), version, isSwap,
                     planner.planWhole(definition.result()), target)) {
                 Difference difference = new Difference(stored, sets, writer);
@@ -243,6 +246,26 @@ public final class ViewRound {
                 return commit(inserts.isEmpty() ? highestVersion : version, uncompared + difference.shownNow(), reason,
                         writer.changedRows(), inserts);
             }
+        }
+
+        /** After a restore of the result, no round says what the receiver has got of it. Only a table without rows certainly has nothing. */
+        private boolean isNew(ChangeReceiver receiver) {
+            if (definition.isOfThisResult(last.receiver())) {
+                return !last.receiver().equals(definition.receiverId());
+            }
+            ReplicaContext node = services.storage().context();
+            // A restored replica has its parts before it has published them.
+            return services.storage()
+                    .replicas()
+                    .find(receiver.storing().uuid())
+                    .filter(replica -> receiver.storing().kind() == TableKind.MERGE_TREE
+                            && replica.storage().partSet().isEmpty())
+                    .isPresent()
+                    && ViewLogs
+                            .pathsOf(receiver.storing(), services.storage().topologies().current(), services.storage())
+                            .stream()
+                            .noneMatch(log -> node.fence()
+                                    .readSettled(new ReplicaRegistry(node.znodes(), log)::mayHaveParts));
         }
 
         private boolean commit(long version, long rowCount, Optional<String> reason, long changedRows,

@@ -26,10 +26,11 @@ import java.util.stream.Stream;
 /**
  * The table after TO, which gets each changed row of the result.
  *
+ * @param storing the table itself, or the one behind it if it only passes rows on
  * @param deleted its column that is 1 for a row which has left the result
  * @param version its column that gets the number of the round, if it has one
  */
-public record ChangeReceiver(TableEntry table, String deleted, Optional<String> version) {
+public record ChangeReceiver(TableEntry table, TableEntry storing, String deleted, Optional<String> version) {
 
     private static final String DELETED = "_deleted";
     private static final String VERSION = "_version";
@@ -61,12 +62,12 @@ public record ChangeReceiver(TableEntry table, String deleted, Optional<String> 
                     .filter(column -> column.type().equals(NumberType.UINT64))
                     .isPresent()) {
                 requireOneShardForEachKey(storing, key, catalog, planning);
-                return new ChangeReceiver(table, columns.getLast(), Optional.of(columns.getFirst()));
+                return new ChangeReceiver(table, storing, columns.getLast(), Optional.of(columns.getFirst()));
             }
         }
         boolean isLog = table.kind() == TableKind.KAFKA || (engine != null && engine.variant() == MergeVariant.PLAIN);
         if (isLog && table.column(DELETED).isPresent()) {
-            return new ChangeReceiver(table, DELETED, table.column(VERSION).map(CatalogColumn::name));
+            return new ChangeReceiver(table, storing, DELETED, table.column(VERSION).map(CatalogColumn::name));
         }
         String columns = shape.columns()
                 .fields()

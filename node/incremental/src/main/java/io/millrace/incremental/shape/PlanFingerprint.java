@@ -28,7 +28,8 @@ final class PlanFingerprint {
                 case ArrayJoinNode arrays -> facts.add(Boolean.toString(arrays.keepEmpty()));
                 case AggregateNode groups -> groups.calls()
                         .forEach(call -> facts
-                                .add(fingerprints.ofStates(call.slot().name(), call.function(), call.arguments())));
+                                .add(fingerprints.ofStates(call.slot().name(), call.function(), call.arguments())
+                                        + Fingerprints.ofParameters(call.function())));
                 default -> facts.add("");
             }
         });

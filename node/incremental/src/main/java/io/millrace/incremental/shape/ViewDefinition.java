@@ -63,7 +63,13 @@ public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape
             Optional<Expression> immutable = Optional
                     .ofNullable(Objects.requireNonNull(clause.incremental()).immutable());
             immutable.ifPresent(condition -> ResultTable.checkImmutable(condition, shape, planning));
-            return new ViewDefinition(view, result, shape, key, receiver, lake, immutable);
+            ViewDefinition definition = new ViewDefinition(view, result, shape, key, receiver, lake, immutable);
+            if (definition.keepsRows() && !shape.key().containsAll(key)) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "With IMMUTABLE WHERE, this view needs ORDER BY "
+                        + ResultTable.listed(shape.keyNames())
+                        + " and no further column. An update of that column would put a second row beside the immutable one");
+            }
+            return definition;
         } catch (UserException e) {
             throw Definers.explained(view, e);
         }
@@ -71,7 +77,8 @@ public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape
 
     /** Differs whenever the stored result may not be what this definition gives for the same rows. */
     public String fingerprint() {
-        String texts = String.join("\n", shape.fingerprint(), SqlText.format(view.query().orElseThrow()),
+        String texts = String.join("\n", shape.fingerprint(), ResultTable.listed(shape.columns().names()),
+                SqlText.format(view.query().orElseThrow()),
                 immutable.map(SqlText::format).orElse(""),
                 columns().identity());
         return UUID.nameUUIDFromBytes(texts.getBytes(StandardCharsets.UTF_8)).toString();
@@ -86,17 +93,22 @@ public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape
         return immutable.filter(condition -> !SqlText.format(condition).equals("0")).isPresent();
     }
 
+    /** Whether a {@link #receiverId} was made while the view had the hidden table that it has now. A RESTORE gives it another. */
+    public boolean isOfThisResult(String receiverId) {
+        return receiverId.startsWith(result.uuid().toString());
+    }
+
     /** Stands for the table that gets the changes, and for the columns on both sides. With another one it needs all rows. It is empty without a {@link #receiver}. */
     public String receiverId() {
-        return receiver.map(found -> found.table().uuid() + shape.columns()
+        return receiver.map(found -> result.uuid() + " " + found.storing().uuid() + shape.columns()
                 .names()
                 .stream()
                 .filter(found::takes)
                 .map(name -> " " + columns().stored(name).orElseThrow().id() + ">"
-                        + found.table()
+                        + found.storing()
                                 .column(name)
                                 .map(column -> column.id() + ":" + column.type().text())
-                                .orElseThrow())
+                                .orElse(""))
                 .collect(Collectors.joining())).orElse("");
     }
 }

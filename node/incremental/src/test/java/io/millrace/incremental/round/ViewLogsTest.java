@@ -26,5 +26,8 @@ final class ViewLogsTest {
         assertThat(mayHaveOlderRows(ViewCursor.broken("view", ViewCursor.Cause.RELEASE))).isFalse();
         assertThat(mayHaveOlderRows(ViewCursor.broken("view", ViewCursor.Cause.SWAP))).isFalse();
         assertThat(mayHaveOlderRows(ViewCursor.broken("view", ViewCursor.Cause.LOSS))).isTrue();
+        assertThat(
+                mayHaveOlderRows(ViewCursor.broken("view", ViewCursor.Cause.LOSS).brokenBy(ViewCursor.Cause.RELEASE)))
+                .isTrue();
     }
 }

@@ -2,6 +2,9 @@ package io.millrace.jobs.statement;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.ChangeSenders;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.MergeVariant;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -24,6 +27,7 @@ import io.millrace.jobs.state.Job;
 import io.millrace.jobs.state.JobPhase;
 import io.millrace.jobs.state.JobTableNames;
 import io.millrace.jobs.state.RunningJob;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.Privilege;
@@ -33,6 +37,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -135,6 +140,14 @@ public record JobStatements(JobServices services, LoggedDdl logged,
         services.reach(JobFailpoints.BEFORE_START);
         Job job = onNewestCatalog(context, catalog -> {
             JobProposal proposal = propose(id, statement, catalog, context);
+            List<String> risks = new ArrayList<>();
+            if (statement instanceof JobStatement.Rebuild
+                    && ChangeSenders.of(proposal.source().name(), catalog).findAny().isPresent()
+                    && EngineArguments.of(proposal.source().engine().orElseThrow())
+                            .variant() != MergeVariant.REPLACING) {
+                ExactlyOnce.allowWeaker(context.settings(), risks::add, "The rebuilt table " + proposal.source().name()
+                        + " is a new one to the INCREMENTAL view that writes to it, which then sends all of its rows again.");
+            }
             Job next = Job.started(id, proposal.subject(),
                     Job.Terms.of(context.principal(), context.settings(), services.nowMs(), catalog));
             if (!logged.ddl()
@@ -142,6 +155,7 @@ public record JobStatements(JobServices services, LoggedDdl logged,
                             List.of(services.znodes().creation(next)), services.ddlDeadline())) {
                 return Optional.empty();
             }
+            risks.forEach(context::notice);
             if (!proposal.leftAlone().isEmpty()) {
                 context.notice("These keep what the old rows have given them: "
                         + JobTableNames.listed(proposal.leftAlone(), catalog, context.principal())

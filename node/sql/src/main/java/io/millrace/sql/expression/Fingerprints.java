@@ -1,6 +1,7 @@
 package io.millrace.sql.expression;
 
 import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.AggregateOrigin;
 import io.millrace.sql.aggregate.state.ValueLayout;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
@@ -11,7 +12,9 @@ import io.millrace.values.type.Columns;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -61,6 +64,18 @@ public final class Fingerprints {
     /** Of the states of an aggregate call. */
     public String ofStates(String name, AggregateFunction function, List<Bound> arguments) {
         return hashed(name, List.of(function.layout(), function.declaredType().text()), arguments);
+    }
+
+    /** Returns a text for the parameters of a call, such as the level of a quantile. Calls that differ only in them have the same states. */
+    public static String ofParameters(AggregateFunction function) {
+        return switch (function.origin()) {
+            case null -> "";
+            case AggregateOrigin.StatesOf(AggregateFunction whole) -> ofParameters(whole);
+            case AggregateOrigin.Called called -> called.parameters()
+                    .stream()
+                    .map(parameter -> parameter.type().text() + values(Objects.requireNonNull(parameter.constant())))
+                    .collect(Collectors.joining(","));
+        };
     }
 
     private String hashed(String name, Bound expression, List<String> details) {

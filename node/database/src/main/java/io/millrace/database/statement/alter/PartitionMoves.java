@@ -1,6 +1,7 @@
 package io.millrace.database.statement.alter;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.cut.FrozenOffsets;
 import io.millrace.database.statement.define.DropLimits;
@@ -88,7 +89,9 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
                 case PartitionCommand.ReplaceFrom replace ->
                     replace(openAlike(replace.source()), onePartition(replace.partition()));
                 case PartitionCommand.MoveTo move -> {
-                    PartitionTable target = openAlike(move.target());
+                    QualifiedName name = move.target().inDatabase(context.currentDatabase());
+                    IncrementalResults.refuseChange(catalog.require(name), name);
+                    PartitionTable target = openAlike(name);
                     String partition = onePartition(move.partition());
                     yield thenAwait(target, changes -> changes.moveTo(target, partition));
                 }

@@ -65,5 +65,8 @@ public record ViewComments(LoggedDdl logged,
                 old.definition().withColumns(Definitions.written(Definitions.declaredSchema(shape.columns()))),
                 old.query(), old.comment(), old.security());
         logged.runAs(statement, _ -> listed, LoggedDdl.whileUnchanged(view), call);
+        call.context()
+                .notice("View " + view.name() + " has got a list of columns for the comments. If its tables change,"
+                        + " it shows no new column, and casts values to the listed types. Create it again then.");
     }
 }

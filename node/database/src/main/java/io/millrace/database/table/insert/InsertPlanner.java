@@ -5,6 +5,7 @@ import io.millrace.catalog.definer.DefinerNeeds;
 import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.RowFlow;
 import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
@@ -268,6 +269,7 @@ public final class InsertPlanner {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "The INCREMENTAL view " + table.name() + " takes no rows. It holds the result of its query");
         }
+        IncrementalResults.refuseChange(table, table.name());
         if (depth > MAX_DEPTH) {
             throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
                     "Materialized views form a cycle, or a chain of more than " + MAX_DEPTH + ", at " + table.name());

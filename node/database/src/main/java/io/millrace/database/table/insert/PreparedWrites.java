@@ -440,7 +440,7 @@ final class PreparedWrites implements PreparedInsert {
 
     /**
      * Adds a guard, whose ZooKeeper operations join the commit's transaction and can fail it. The guard is asked only if the block has
-     * parts, since there is no transaction otherwise.
+     * parts or offsets, since there is no transaction otherwise.
      */
     void alsoGuardBy(CommitGuard further) {
         parts.guardBy(withOutboxes.apply(guard.and(further)));

@@ -170,6 +170,97 @@ final class IncrementalViewIT extends ShopWithView {
         assertThat(node.ask(statement)).contains("Code: 48", "follow its query");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT INTO $ VALUES (7, 70)", "ALTER TABLE $ MODIFY TTL toDate(customer_id)",
+        "CREATE MATERIALIZED VIEW w TO $ AS SELECT n AS customer_id FROM log"})
+    void itsHiddenTableTakesNoOtherRowsAndNoTtl(String statement) throws Exception {
+        create("", "SELECT customer_id, sum(total) AS total FROM orders GROUP BY customer_id");
+        String hidden = node.ask("SELECT concat('`.inner_id.', uuid, '`') FROM system.tables WHERE name = 'v'");
+
+        assertThat(node.ask(statement.replace("$", hidden))).contains("Code: 48", "follow its query");
+    }
+
+    @Test
+    void noPartitionMovesIntoItsHiddenTable() throws Exception {
+        create("", "SELECT id, total FROM orders");
+        String hidden = node.ask("SELECT concat('`.inner_id.', uuid, '`') FROM system.tables WHERE name = 'v'");
+        node.run("CREATE TABLE other AS " + hidden);
+
+        assertThat(node.ask("ALTER TABLE other MOVE PARTITION tuple() TO TABLE " + hidden)).contains("Code: 48",
+                "follow its query");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"quantileExact(0.9)(total) AS a, max(total) AS b",
+        "quantileExact(0.1)(total) AS b, max(total) AS a"})
+    void itFollowsAPlainViewThatChangesOnlyAParameterOrItsNames(String columns) throws Exception {
+        String plain = "CREATE OR REPLACE VIEW p AS SELECT customer_id, %s FROM orders GROUP BY customer_id";
+        node.run(plain.formatted("quantileExact(0.1)(total) AS a, max(total) AS b"));
+        create("", "SELECT * FROM p");
+
+        node.run(plain.formatted(columns));
+
+        assertThat(rows("(SELECT customer_id, a, b FROM v)"))
+                .isEqualTo(rows("(SELECT customer_id, a, b FROM p SETTINGS final = 1)"));
+    }
+
+    @Test
+    void aDefaultThatIsRandomThroughAnotherIsNotTrusted() throws Exception {
+        node.run("ALTER TABLE orders ADD COLUMN r UInt32 DEFAULT rand(), ADD COLUMN s UInt64 DEFAULT r + 1");
+        node.run(definition("", "SELECT sum(s) AS s FROM orders"));
+
+        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("no fixed value in column s");
+    }
+
+    @Test
+    void rowsAreImmutableOnlyUnderTheirOwnKey() throws Exception {
+        assertThat(
+                node.ask(definition("IMMUTABLE WHERE id < 2 ORDER BY (status, id)", "SELECT id, status FROM orders")))
+                .contains("Code: 36", "ORDER BY (id)");
+    }
+
+    @Test
+    void anIntegerInAnArrayDoesNotWrapOnItsWayToTheTable() throws Exception {
+        node.run("CREATE TABLE changes (id UInt32, totals Array(UInt8), _deleted UInt8) ORDER BY id");
+        create("TO changes", "SELECT id, [total] AS totals FROM orders");
+
+        order(4, 1, 300, 1);
+
+        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("totals = [300] does not fit");
+    }
+
+    @Test
+    void theTableBehindADistributedOneGetsAllRowsOnlyIfItIsNew() throws Exception {
+        String table = "CREATE OR REPLACE TABLE changes (id UInt32, _deleted UInt8) ORDER BY id";
+        String distributed = "CREATE OR REPLACE TABLE changes_all AS changes ENGINE = Distributed(default, default, changes, id)";
+        node.run(table, distributed);
+        create("TO changes_all", "SELECT id FROM orders");
+
+        node.run(table);
+        assertThat(rows("changes")).isEqualTo("1 0; 2 0; 3 0");
+        node.run(distributed);
+        assertThat(rows("changes")).isEqualTo("1 0; 2 0; 3 0");
+        assertThat(node.ask("exactly_once=strict", "REBUILD TABLE changes ORDER BY (_deleted, id)")).contains("Code: ",
+                "all of its rows again");
+    }
+
+    @Test
+    void aTableThatIsCreatedRightAfterARestoreGetsAllRows() throws Exception {
+        String table = "CREATE OR REPLACE TABLE changes (id UInt32, _deleted UInt8) ORDER BY id";
+        node.run(table);
+        create("TO changes", "SELECT id FROM orders");
+        assertThat(node.ask("BACKUP TABLE orders, TABLE v, TABLE changes TO File('three')")).contains("BACKUP_CREATED");
+        String restore = "RESTORE %s FROM File('three') SETTINGS replace_existing_tables = 1";
+
+        assertThat(node.ask(restore.formatted("TABLE orders, TABLE v, TABLE changes"))).contains("RESTORED");
+        assertThat(rows("changes")).isEqualTo("1 0; 2 0; 3 0");
+        assertThat(node.ask("exactly_once=strict", restore.formatted("TABLE changes"))).contains("Code: ",
+                "no deletes for the rows that have left it since the backup");
+        assertThat(node.ask(restore.formatted("TABLE orders, TABLE v"))).contains("RESTORED");
+        node.run(table);
+        assertThat(rows("changes")).isEqualTo("1 0; 2 0; 3 0");
+    }
+
     @Test
     void noSettingShowsOldVersionsOrGroupsThatHavingRefuses() throws Exception {
         create("", "SELECT customer_id, sum(total) AS total FROM orders GROUP BY customer_id HAVING total > 20");
