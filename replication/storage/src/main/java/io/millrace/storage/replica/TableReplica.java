@@ -266,7 +266,9 @@ public final class TableReplica {
 
     /** See {@link UndecidedParts#discard}. Any thread. */
     void discard(List<PartId> parts) {
-        undecided.discard(parts);
+        if (!undecided.discard(parts) && phase == ReplicaPhase.CLOSED) {
+            context.store().lateDiscards().add(() -> storage.discard(parts)); // this replica has no further round
+        }
     }
 
     /** Prepared parts of this node, which the log names at this index or below, or never will. Any thread. */
@@ -332,6 +334,7 @@ public final class TableReplica {
                 lag.update(this::showsUpTo);
                 firstFill.update(state.progress().appliedIndex(), this::settledEnd);
                 undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
+                context.store().lateDiscards().retry();
                 publisher.publish(state.progress(), done == 0 && !isReplyAwaited());
                 pace.setIdle(done == 0 && firstFill.isComplete());
             }

@@ -80,14 +80,21 @@ final class UndecidedParts {
         }
     }
 
-    /** Deletes prepared parts that are certainly not in the log. If that fails now, as it can on a full disk, it is tried again later. */
-    void discard(List<PartId> parts) {
+    /**
+     * Deletes prepared parts that are certainly not in the log. If that fails now, as it can on a full disk, it is tried again in a later
+     * round.
+     *
+     * @return whether they are deleted
+     */
+    boolean discard(List<PartId> parts) {
         try {
             storage.discard(parts);
+            return true;
         } catch (RetriableException e) {
             LOG.info("Table {}: {} parts that were not committed stay for now: {}", path, parts.size(),
                     e.getMessage());
             decidedAt(Long.MIN_VALUE, parts);
+            return false;
         }
     }
 

@@ -61,6 +61,7 @@ public final class PartStore implements AutoCloseable {
     private final Quarantine quarantine;
     private final DiskRoom room;
     private final DamageReports damage = new DamageReports();
+    private final LateDiscards lateDiscards = new LateDiscards();
     private final PartDeletion deletion = new PartDeletion(this);
     private final PendingParts pending = new PendingParts(this);
     private final UnsyncedFiles unsynced = new UnsyncedFiles(this);
@@ -269,6 +270,10 @@ public final class PartStore implements AutoCloseable {
     /** The registry of listeners for damaged parts. */
     public DamageReports damageReports() {
         return damage;
+    }
+
+    public LateDiscards lateDiscards() {
+        return lateDiscards;
     }
 
     public Quarantine quarantine() {

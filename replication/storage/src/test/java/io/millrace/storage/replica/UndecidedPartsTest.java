@@ -92,6 +92,23 @@ final class UndecidedPartsTest {
     }
 
     @Test
+    void whatAClosedReplicaCannotForgetGoesInARoundOfAnother() {
+        AtomicBoolean isStuck = new AtomicBoolean();
+        ReplicaRig a = new ReplicaRig(zooKeeper, "a", diskThatRecordsNothing(isStuck));
+        a.follow();
+        TableReplica attachedAgain = a.reopen();
+        PreparedParts insert = a.prepare(10); // in the replica that is closed
+        isStuck.set(true);
+        insert.close();
+        assertThat(a.disk.parts()).hasSize(1);
+        isStuck.set(false);
+
+        ReplicaRig.follow(attachedAgain);
+
+        assertNothingPrepared(a);
+    }
+
+    @Test
     void whatAnEarlierRunPreparedIsForgottenInALaterRoundWhenItCannotBeNow() {
         AtomicBoolean isStuck = new AtomicBoolean();
         MemoryDisk disk = diskThatRecordsNothing(isStuck);
