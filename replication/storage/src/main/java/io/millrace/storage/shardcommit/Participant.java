@@ -12,9 +12,11 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.quorum.Quorum;
 import io.millrace.storage.replica.HeldParts;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,6 +50,7 @@ final class Participant {
      */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration CANCEL_CHECK = Duration.ofMillis(200);
+    private static final int FIRST_LEVEL_WITH_STRICT_QUORUM = 9;
 
     private final ReplicaContext context;
     private final PeerCalls calls;
@@ -75,6 +78,8 @@ final class Participant {
     private boolean isAsked;
     private boolean isCommitted;
     private boolean isSending;
+    /** That of the node which has the current call. */
+    private int formatLevel;
 
     Participant(ReplicaContext context, PeerCalls calls, String token, ShardRows rows) {
         this.context = context;
@@ -129,6 +134,7 @@ final class Participant {
         opened.onBroken(() -> broken.set(true));
         isBroken = broken;
         call = opened;
+        formatLevel = node.formatLevel();
         return opened;
     }
 
@@ -159,6 +165,14 @@ final class Participant {
             } catch (UserException e) {
                 throw named(e);
             }
+        }
+    }
+
+    /** Refuses a quorum that the other shard's node would take for none. Release 0.4 knows a number of copies or a majority, but not both. */
+    void requireUnderstood(Quorum quorum) {
+        if (quorum.size() < Quorum.MAJORITY && formatLevel < FIRST_LEVEL_WITH_STRICT_QUORUM) {
+            throw named(new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                    "exactly_once = 'strict' with a number in insert_quorum needs all nodes upgraded. Nothing was inserted"));
         }
     }
 

@@ -137,6 +137,7 @@ public final class Participants implements HeldParts {
         Quorum quorum = setting.get();
         List<Participant> asked = quorum.isOn() ? List.copyOf(holders.values()) : List.of();
         for (Participant holder : asked) {
+            holder.requireUnderstood(quorum);
             try {
                 var _ = holder.ask(new ShardCommitMessage.BeginQuorum(quorum, QuorumInsert.epochsOf(ledgers)));
             } catch (PeerLostException e) {

@@ -3,6 +3,7 @@ package io.millrace.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.PlacementGuard;
 import io.millrace.coordination.commit.StaleBlockException;
@@ -29,6 +30,7 @@ import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.memory.MemoryCalls;
 import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.quorum.Quorum;
 import io.millrace.storage.shardcommit.Intake;
 import io.millrace.storage.shardcommit.ParticipantCall;
 import io.millrace.storage.shardcommit.Participants;
@@ -74,6 +76,7 @@ final class ParticipantsTest {
         final String shard;
         final NodeCalls calls;
         final BlockInserter inserter;
+        int formatLevel = FormatLevel.CURRENT;
 
         Node(String name, String shard, MemoryDisk disk) {
             this.shard = shard;
@@ -124,7 +127,8 @@ final class ParticipantsTest {
         }
 
         NodeInfo info() {
-            return NodeInfo.of(rig.name, "installation", "instance", "test", 0, Map.of(), Map.of());
+            return NodeInfo.of(rig.name, "installation", "instance", "test", 0, Map.of(), Map.of())
+                    .withFormatLevel(formatLevel);
         }
 
         /** Prepares rows in the shards of these nodes. */
@@ -195,6 +199,20 @@ final class ParticipantsTest {
         awaitCalls(1);
         assertThat(b.rig.ticker.nanoTime()).isEqualTo(startNs);
         assertThat(b.rig.disk.parts()).isEmpty();
+    }
+
+    @Test
+    void aStrictQuorumIsNotSentToANodeThatWouldTakeItForNone() {
+        b.formatLevel = 8;
+        Participants holders = new Participants(a.inserter.context(), a.calls, "token");
+        holders.send(new ShardRows(b.shard, List.of(b.info()), out -> out.accept(new byte[] {0})));
+        holders.awaitPrepared();
+
+        assertThatThrownBy(() -> holders.beginQuorum(new Quorum(2, true)::atLeastMajority, List.of()))
+                .hasMessageContaining("needs all nodes upgraded");
+
+        holders.release(true);
+        awaitCalls(1);
     }
 
     @Test
