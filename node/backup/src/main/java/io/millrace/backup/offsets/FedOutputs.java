@@ -40,6 +40,8 @@ record FedOutputs(OffsetCase facts, RewindLedgers ledgers) {
                 .toList();
         return known.isEmpty() || facts.settings().allowsDuplicates() || !hasAllLedgers()
                 || !facts.present().canWithhold()
+                // An output has not got a message that became a dead letter, and may be owed it at the second reading.
+                || ledgers.deadLettersSince() > 0
                         ? List.of()
                         : known;
     }

@@ -199,7 +199,8 @@ public final class RestorePlanner {
         return table.action() == Action.ADD && settings.allowsNonEmptyTables()
                 && !KafkaKeyTables.isKeyTable(table.name())
                 && table.result().kind().has(TableKind.Feature.PARTS)
-                && table.result().uuid().equals(table.saved().uuid())
+                // A REBUILD or an earlier RESTORE gives the table another UUID.
+                && (table.result().uuid().equals(table.saved().uuid()) || table.name().equals(table.saved().name()))
                 && rows.total(table.result(), id -> table.partitions().map(ids -> ids.contains(id)).orElse(true))
                         .rowCount() > 0;
     }

@@ -169,6 +169,12 @@ class RestorePlannerTest {
     }
 
     @Test
+    void aTableIsToldThatItGetsItsOwnRowsAgainAlsoUnderAnotherUuid() {
+        present = Catalogs.after(TABLE.replace("TABLE t", "TABLE t UUID '00000000-0000-0007-0000-000000000007'"));
+        assertThat(notices("TABLE t SETTINGS allow_non_empty_tables = 1")).contains("will be in it twice");
+    }
+
+    @Test
     void rowsThatAreThereNeedASetting() {
         present = saved;
         assertThat(refusal("TABLE t")).startsWith("Table default.t already has 5 rows");
