@@ -3,6 +3,7 @@ package io.millrace.rebalance.move;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.ShardState;
@@ -64,7 +65,8 @@ public final class LiveMoves {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Cannot move rows of table " + table.entry().name()
                     + " to shard " + fromShard + ": node " + storage.nodeName() + " belongs to that shard");
         }
-        RowChoice choice = new RowChoice(table.entry(), table.source(), tables, contexts);
+        RowChoice choice = new RowChoice(table.entry(), table.source(), tables, contexts,
+                new ClusterLevel(storage.context().znodes()));
         MovedRows rows = switch (request.rows()) {
             case MoveRequest.WholeParts(long aboutBytes) -> choice.wholeParts(aboutBytes);
             case MoveRequest.Slots(Set<Integer> slots) -> choice.slots(

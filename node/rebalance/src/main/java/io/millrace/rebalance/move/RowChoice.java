@@ -2,7 +2,9 @@ package io.millrace.rebalance.move;
 
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.MutationCommand;
+import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.distributed.KeyedTables;
@@ -27,7 +29,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Says in the terms of the storage which rows of a table move, and refuses what would give wrong answers afterwards. */
-record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables, Supplier<QueryContext> contexts) {
+record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables, Supplier<QueryContext> contexts,
+        ClusterLevel level) {
 
     MovedRows wholeParts(long aboutBytes) {
         if (KeyedTables.isKeyed(table)) {
@@ -67,7 +70,12 @@ record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables, Su
     private String deleting(String condition, QueryContext context) {
         MutationPlanner planner = new MutationPlanner(table, source.meaning().layout(), Set.of(), context, tables);
         planner.delete(Optional.empty(), SqlParser.parseExpression(condition));
-        return planner.program((_, _, _) -> {}); // all nodes have this node's format level
+        // A replica of the former release would delete other rows than those that were moved.
+        return planner
+                .program((_, _, changedCall) -> changedCall.filter(_ -> !level.behind().isEmpty()).ifPresent(name -> {
+                    throw new RetriableException("the sharding key of " + table.name() + " calls " + name
+                            + ", which gives other results in the former release. Its rows move when all nodes are upgraded");
+                }));
     }
 
     private static boolean mayChange(List<CatalogColumn> columns, MutationCommand command, QueryContext context) {
