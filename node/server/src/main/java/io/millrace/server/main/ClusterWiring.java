@@ -108,8 +108,10 @@ final class ClusterWiring {
         // In rescue mode the node belongs to no cluster, and exchanges parts with nobody.
         clusterId = unlessRescued(() -> check.join(members)).orElseGet(() -> UUID.randomUUID().toString());
         if (!rescue.isOn()) {
-            start.keep(new JournalKeeper(journal, znodes, fence, clusterId, links.clock(), JournalLimits.DEFAULT,
-                    () -> Outbox.senderIdPaths(start.store(), macros.shard())))
+            // The replicas stamp their records by this node's own clock, so the journal must be trimmed by that one.
+            start.keep(
+                    new JournalKeeper(journal, znodes, fence, clusterId, InstantSource.system(), JournalLimits.DEFAULT,
+                            () -> Outbox.senderIdPaths(start.store(), macros.shard())))
                     .start(start.loops());
         }
     }
