@@ -36,12 +36,6 @@ public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdva
         }
     }
 
-    /** For messages that no output has got before. */
-    public SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdvance> advances, String token, String group,
-            long messageCount, BlockTrace trace, LongConsumer made, List<UnknownField> unknownFields) {
-        this(block, ranges, advances, token, group, messageCount, trace, made, unknownFields, Withholding.NONE);
-    }
-
     /**
      * Refuses a block that was begun before a column came to be needed.
      *

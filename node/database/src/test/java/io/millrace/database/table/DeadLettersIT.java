@@ -58,6 +58,7 @@ import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.block.Withholding;
 import io.millrace.ingest.consume.RangeReader;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.settings.KafkaSection;
@@ -228,7 +229,7 @@ final class DeadLettersIT {
         return new SourceBlock(rows.build(),
                 List.of(new SourceRange("id", "events", 3, nextOffset - messages.length, nextOffset)),
                 List.of(new LedgerAdvance(key, held, held.value().advanced(token, nextOffset, -1, Counters.ZERO))),
-                token, "g", messages.length, trace, _ -> {}, List.of());
+                token, "g", messages.length, trace, _ -> {}, List.of(), Withholding.NONE);
     }
 
     private List<Rejection> commit(SourceBlock block) {

@@ -282,8 +282,7 @@ final class RandomRecoveriesTest {
             needlessWarnings.addAll(trouble == Trouble.NONE ? warnings : List.of());
             mayLackMessages |= warnings.stream()
                     .anyMatch(text -> text.contains("may be missing") || text.contains("those are missing"));
-            mayDoubleMessages |= warnings.stream()
-                    .anyMatch(text -> text.contains("will be twice") || text.contains("may have messages twice. "));
+            mayDoubleMessages |= plan.doubts().mayDoubleRows();
             cluster.recover(tampering.apply(plan));
             copy = List.of();
             cluster.disks.keySet().forEach(cluster::start);

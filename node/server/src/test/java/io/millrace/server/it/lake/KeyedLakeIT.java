@@ -84,7 +84,8 @@ final class KeyedLakeIT {
     @CsvSource({"small, '', 2", "large, 'iceberg_file_bytes = 268435456,', 1"})
     void endsItsFilesSoonerThanATableWithoutAKeyUnlessItHasTheSetting(String name, String setting, long fileCount)
             throws Exception {
-        node.run("CREATE DATABASE " + name, "CREATE TABLE " + name + ".stored (id Int32) ENGINE = ReplacingMergeTree ORDER BY id",
+        node.run("CREATE DATABASE " + name,
+                "CREATE TABLE " + name + ".stored (id Int32) ENGINE = ReplacingMergeTree ORDER BY id",
                 "INSERT INTO " + name + ".stored SELECT number FROM numbers(50000)",
                 "CREATE TABLE %1$s.lake (id Int32, noise Array(Int64)) ENGINE = IcebergLocal('%1$s') ORDER BY id SETTINGS %2$s iceberg_shared_directory = 1"
                         .formatted(name, setting),
