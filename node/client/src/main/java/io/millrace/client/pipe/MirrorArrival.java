@@ -20,6 +20,8 @@ import java.util.Set;
 record MirrorArrival(String status, int topicCount, NodeSession node, PrintStream progress) {
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+    /** A view tries a failed commit again, so an error of the lake is reported only when it has lasted this long. */
+    private static final Duration LASTING_ERROR = Duration.ofSeconds(5);
 
     /** Large tables go on loading after it. */
     void await(Duration maxWait) throws ClientFailure, InterruptedException {
@@ -53,12 +55,13 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
         }
     }
 
-    /** Waits until the lake has the rows that each table has now, or the table has an error. */
+    /** Waits until the lake has the rows that each table has now, or the table has a lasting error. */
     void awaitLake(Duration maxWait) throws ClientFailure, InterruptedException {
         progress.println("Waiting for a commit to the lake.");
         Set<String> asked = new HashSet<>();
         long now = node.rows("SELECT toUnixTimestamp(now()) AS now").getFirst().path("now").asLong();
         long startNs = System.nanoTime();
+        long failingSinceNs = startNs;
         while (true) {
             List<JsonNode> tables = node
                     .rows("SELECT database, table, lake_error, lake_as_of > " + now + " AS is_written, lake_as_of <= "
@@ -70,7 +73,12 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
             long written = tables.stream()
                     .filter(table -> table.path("is_written").asInt() == 1 && !failing.contains(table))
                     .count();
-            if (written + failing.size() == tables.size() || System.nanoTime() - startNs >= maxWait.toNanos()) {
+            long nowNs = System.nanoTime();
+            if (written + failing.size() < tables.size()) {
+                failingSinceNs = nowNs;
+            }
+            if (written == tables.size() || nowNs - failingSinceNs >= LASTING_ERROR.toNanos()
+                    || nowNs - startNs >= maxWait.toNanos()) {
                 progress.println(written + " of " + tables.size()
                         + " tables are in the lake, with the rows that have arrived. Later rows follow with each commit.");
                 failing.forEach(table -> progress.println(TextTable
