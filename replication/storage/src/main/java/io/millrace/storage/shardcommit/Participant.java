@@ -78,7 +78,7 @@ final class Participant {
     private boolean isAsked;
     private boolean isCommitted;
     private boolean isSending;
-    /** That of the node which has the current call. */
+    /** The format level of the node that the current call goes to. */
     private int formatLevel;
 
     Participant(ReplicaContext context, PeerCalls calls, String token, ShardRows rows) {
