@@ -148,7 +148,10 @@ final class PlanDraft {
             Catalog next = new ShadowStep.Swap(job).apply(begun.next()).next();
             orDenied(() -> {
                 ddl.requireGrants(statement, before);
-                ddl.checkTables(new CatalogStep(withoutJobs(next), List.of(new CatalogStep.Effect.Appeared(shadow))),
+                ddl.checkTables(statement,
+                        new CatalogStep(withoutJobs(next),
+                                List.of(new CatalogStep.Effect.Appeared(shadow),
+                                        new CatalogStep.Effect.Altered(table, shadow))),
                         before);
             }, denied);
             return next;
@@ -263,7 +266,7 @@ final class PlanDraft {
                 : List.<String> of()) {
             DraftDdl.Drafted drafted = ddl.propose((DdlStatement) SqlParser.parse(part).statement(), List.of(), next);
             if (drafted.statement() instanceof DdlStatement.CreateTable) {
-                ddl.checkTables(drafted.step(), next);
+                ddl.checkTables(create, drafted.step(), next);
             }
             next = drafted.step().next();
         }

@@ -19,9 +19,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -204,13 +204,12 @@ final class StepOrder {
 
     /** What else the file changes in a renamed column follows the rename at once, before the views get their last query. */
     private void modifyRenamed(TableSteps table) {
-        add(table, () -> {
-            if (TableSteps.hasRows(table.comparison().wanted().definition()) && !renamesOf(table).isEmpty()) {
-                throw notRenamed();
-            }
-            table.modifyColumns();
-            table.rebuild();
-        });
+        Wanted wanted = table.comparison().wanted();
+        changes.addAfterRenames(wanted.object(),
+                () -> TableSteps.hasRows(wanted.definition()) && !renamesOf(table).isEmpty(), () -> {
+                    table.modifyColumns();
+                    table.rebuild();
+                });
     }
 
     private void pause(List<TableSteps> tables) {
@@ -247,20 +246,15 @@ final class StepOrder {
                 .toList();
         Supplier<Map<String, String>> renames = () -> renamesWrittenBy(wanted, written);
         // The new name may be an alias so far, and what a view writes to an alias is lost.
-        UnaryOperator<Runnable> afterRenames = attempt -> () -> {
-            if (!renames.get().isEmpty()) {
-                throw notRenamed();
-            }
-            attempt.run();
-        };
+        BooleanSupplier awaitsRename = () -> !renames.get().isEmpty();
         if (comparison == null) {
-            changes.add(wanted.object(),
-                    afterRenames.apply(isRunByInserts(wanted) ? () -> historyOf(wanted).create(Optional.empty())
-                            : () -> objects.create(wanted)));
+            changes.addAfterRenames(wanted.object(), awaitsRename,
+                    isRunByInserts(wanted) ? () -> historyOf(wanted).create(Optional.empty())
+                            : () -> objects.create(wanted));
         } else if (!written.isEmpty() || differs(comparison)) {
             ViewSteps view = viewStepsOf(comparison);
             changes.add(wanted.object(), () -> view.bridge(renames.get()));
-            changes.add(wanted.object(), afterRenames.apply(view::change));
+            changes.addAfterRenames(wanted.object(), awaitsRename, view::change);
             changes.add(wanted.object(), view::modifyRefresh);
         }
     }
@@ -277,10 +271,5 @@ final class StepOrder {
                             .names());
         }
         return renames;
-    }
-
-    private static UserException notRenamed() {
-        return new UserException(ErrorCode.ALTER_OF_COLUMN_IS_FORBIDDEN,
-                "This waits for a column that cannot be renamed");
     }
 }

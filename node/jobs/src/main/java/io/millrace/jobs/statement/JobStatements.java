@@ -58,7 +58,8 @@ public record JobStatements(JobServices services, LoggedDdl logged,
     public QueryResult run(JobStatement statement, StatementCall call) {
         switch (statement) {
             case JobStatement.Rebuild _,JobStatement.Reprocess _ -> start(statement, call.context());
-            case JobStatement.EndRebuild end -> endRebuild(end, call.context());
+            case JobStatement.EndRebuild end ->
+                logged.discreetly(end, call.context(), () -> endRebuild(end, call.context()));
             case JobStatement.Cancel cancel -> cancel(cancel.id(), call.context());
         }
         return call.done();
@@ -73,7 +74,7 @@ public record JobStatements(JobServices services, LoggedDdl logged,
         CatalogStep step = proposal.additionTo(catalog).apply(catalog);
         services.requireNoShardAway(proposal.source(), proposal.written(), catalog);
         if (statement instanceof JobStatement.Rebuild) {
-            new TableSwap(services, logged.ddl(), id).check(step.next());
+            logged.discreetly(statement, context, () -> new TableSwap(services, logged.ddl(), id).check(step.next()));
             new DetachedPartsCheck(services).requireNone(proposal.source(), catalog);
         }
         return proposal;

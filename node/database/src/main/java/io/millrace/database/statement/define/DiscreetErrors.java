@@ -13,6 +13,7 @@ import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public record DiscreetErrors(QueryContext context, Catalog catalog, Map<String, NamedCollection> collections) {
     private static final Logger LOG = LoggerFactory.getLogger(DiscreetErrors.class);
 
-    public UserException of(UserException error, DdlStatement statement) {
+    public UserException of(UserException error, Statement statement) {
         if (author().isUnrestricted() || error.code() == ErrorCode.ACCESS_DENIED) {
             return error;
         }
@@ -68,7 +69,7 @@ public record DiscreetErrors(QueryContext context, Catalog catalog, Map<String, 
     }
 
     /** The longest first. No error quotes a password, and looking for one would let the author test guesses. */
-    private List<String> hiddenValues(DdlStatement statement) {
+    private List<String> hiddenValues(Statement statement) {
         Optional<DdlStatement.Engine> engine = switch (statement) {
             case DdlStatement.CreateTable s -> Optional.ofNullable(s.storage().engine());
             case DdlStatement.CreateMaterializedView s -> Optional.ofNullable(s.storage().engine());

@@ -26,6 +26,7 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Schema;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -77,7 +78,12 @@ public record DraftDdl(LoggedDdl logged, QueryContext context, IdentityHashMap<T
         DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types)
                 .complete(new NestedColumns(catalog, database, context.settings().with(settings))
                         .flatten(TableArguments.qualify(statement, database)));
-        CatalogStep step = CatalogMachine.propose(catalog, complete);
+        CatalogStep step;
+        try {
+            step = CatalogMachine.propose(catalog, complete);
+        } catch (UserException e) {
+            throw new DiscreetErrors(context, catalog, tables.collections()).of(e, statement);
+        }
         return new Drafted(complete, StrictDates.marked(complete, catalog, step.next(), tables.collections())
                 .map(marked -> CatalogMachine.propose(catalog, marked))
                 .orElse(step));
@@ -106,8 +112,8 @@ public record DraftDdl(LoggedDdl logged, QueryContext context, IdentityHashMap<T
     }
 
     /** Refuses a step after which a table could not run. It asks for no grants, so the step must not define a view. */
-    public void checkTables(CatalogStep step, Catalog before) {
-        tablesOf(before).check(step);
+    public void checkTables(Statement statement, CatalogStep step, Catalog before) {
+        logged.discreetly(statement, context, () -> tablesOf(before).check(step));
     }
 
     /** Returns the catalog after a statement, with the dead-letter tables that the node would create for it. */

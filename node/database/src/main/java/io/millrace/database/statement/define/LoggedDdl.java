@@ -33,6 +33,7 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -157,7 +158,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         }, _ -> true);
     }
 
-    void discreetly(DdlStatement statement, QueryContext context, Runnable work) {
+    /** Runs a check or a change for a statement. Its error says nothing that the author may not see. */
+    public void discreetly(Statement statement, QueryContext context, Runnable work) {
         try {
             work.run();
         } catch (UserException e) {

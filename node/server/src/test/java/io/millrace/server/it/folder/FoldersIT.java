@@ -582,6 +582,38 @@ final class FoldersIT {
     }
 
     @Test
+    void aPlanDoesNotNameWhatItsUserMayNotSee() throws Exception {
+        String names = "CREATE DICTIONARY names (id UInt64, amount UInt32) PRIMARY KEY id"
+                + " SOURCE(CLICKHOUSE(DB '${db}' TABLE 'events')) LIFETIME(0) LAYOUT(FLAT());\n";
+        String place = "CREATE NAMED COLLECTION ${db}_place AS kafka_broker_list = '${brokers}', kafka_format = 'CSV';\n";
+        folder.apply(EVENTS + names + place);
+        String user = folder.database + "_owner";
+        String hidden = folder.database + "_hidden";
+        folder.sql("CREATE USER " + user, "GRANT ALL ON " + folder.database + ".* TO " + user,
+                "GRANT TABLE ENGINE ON *.* TO " + user, "GRANT NAMED COLLECTION ADMIN ON * TO " + user,
+                "CREATE DATABASE " + hidden,
+                "CREATE MATERIALIZED VIEW " + hidden
+                        + ".secret ENGINE = MergeTree ORDER BY id AS SELECT id + 1 AS id, amount FROM $.events",
+                "CREATE TABLE " + hidden
+                        + ".secret_too (id UInt64, amount UInt32 DEFAULT dictGet('$.names', 'amount', id)) ORDER BY id",
+                "CREATE TABLE " + hidden + ".secret_queue (id UInt32) ENGINE = Kafka(" + folder.database
+                        + "_place, kafka_topic_list = 'unread', kafka_group_name = 'unread')");
+
+        for (String schema : List.of(EVENTS.replace(", amount UInt32", "") + names + place,
+                EVENTS.replace("amount UInt32", "\ntotal UInt32 -- renamed from amount\n") + names + place,
+                EVENTS.replace("id UInt32", "id String") + names + place, EVENTS + names, EVENTS + place, place)) {
+            folder.write("schema.sql", schema);
+            assertThat(folder.run("plan", "--allow-drop").expect(1)).contains(hidden + ".secret");
+            assertThat(folder.run("plan", "--allow-drop", "--user", user).expect(1)).contains("may not see")
+                    .doesNotContain("secret");
+        }
+        assertThat(node.ask("user=" + user, "REBUILD TABLE " + folder.database + ".events MODIFY COLUMN id String"))
+                .contains("may not see")
+                .doesNotContain("secret");
+        folder.sql("DROP DATABASE " + hidden);
+    }
+
+    @Test
     void aFolderAdoptsOnlyWhatItsUserMayDrop() throws Exception {
         folder.apply("");
         String user = folder.database + "_editor";
