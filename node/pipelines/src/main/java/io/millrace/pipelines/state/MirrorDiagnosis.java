@@ -15,7 +15,6 @@ import io.millrace.pipelines.verify.Verification;
 import io.millrace.pipelines.verify.VerifyReport;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
-import java.util.List;
 import java.util.Optional;
 
 /** The findings about a mirror, which waits at messages and detaches its view as a part of its work. Pure. */
@@ -61,12 +60,12 @@ final class MirrorDiagnosis {
                         .orElse(usual);
     }
 
+    /** The example keys are left out, because a verdict is also shown to users who may not read the table. */
     private static PipelineVerdict differing(PipelineVerdict usual, VerifyReport report) {
-        List<String> examples = report.findings().examples();
         return PipelineVerdict
                 .of(usual.state(), Severity.WARNING, "The mirror differs from its source.",
-                        "See findings and notes in system.mirrors. SYSTEM VERIFY MIRROR table REPAIR mends the rows.")
-                .because(report.text() + (examples.isEmpty() ? "" : " For example: " + String.join("; ", examples)));
+                        "See findings, example_keys and notes in system.mirrors. SYSTEM VERIFY MIRROR table REPAIR mends the rows.")
+                .because(report.text());
     }
 
     private static PipelineVerdict waitingForAnswer(String error) {
