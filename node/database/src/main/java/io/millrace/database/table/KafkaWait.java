@@ -1,5 +1,6 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <li>Ask the brokers where the topics end, for every Kafka table whose rows reach it.
  * <li>Ask the owners to flush, until the ledgers have reached those ends. Only a ledger proves a commit, so a lost call or a change of
  * owner costs time and no row.
+ * <li>Apply the statements that have changed the table, since a message may have brought a column.
  * <li>Apply the table's log to its end, and fetch its parts. The replicas of other shards do that for their fragments.
  * </ol>
  * For the threads that analyse the statement, one at a time.
@@ -90,7 +92,7 @@ public final class KafkaWait {
             return;
         }
         try {
-            await(storing, feeds);
+            await(table, storing, feeds);
         } catch (UserException e) {
             statement.checkRunning();
             if (feeds.feeding(storing.name()).stream().allMatch(this::isVisible)) {
@@ -131,7 +133,7 @@ public final class KafkaWait {
         return statement.principal().maySee(feed.table().database(), feed.name().name());
     }
 
-    private void await(TableEntry storing, KafkaFeeds feeds) {
+    private void await(QualifiedName named, TableEntry storing, KafkaFeeds feeds) {
         if (storing.kind() == TableKind.ICEBERG) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "wait_for_kafka does not wait for the Iceberg table "
                     + storing.name() + ", which commits at its own pace");
@@ -150,13 +152,26 @@ public final class KafkaWait {
             }
         }
         ends.forEach((feed, ranges) -> awaitLedgers(feed, ranges, feeds.isConsumed(feed))); // step 2
+        awaitDefinitions(List.of(named, storing.name())); // step 3
+        // A mirror replaces its table when the key changes.
+        TableEntry current = storing(node.applied(), named).orElse(storing);
         storage.replicas()
-                .find(storing.uuid())
-                .ifPresentOrElse(replica -> catchUp(storing, replica), // step 3
+                .find(current.uuid())
+                .ifPresentOrElse(replica -> catchUp(current, replica), // step 4
                         // A table in memory gets its rows after the commit.
                         () -> feeds.feeding(storing.name())
                                 .forEach(feed -> repeat(feed, () -> Optional.of(feed)
                                         .filter(_ -> node.awaitBlocksInFlight(feed, remaining(ASK_AGAIN))))));
+    }
+
+    /** It does not wait for statements about other tables, which may take long. */
+    private void awaitDefinitions(List<QualifiedName> tables) {
+        String subject = "The definition of " + tables.getFirst();
+        LoggedCatalog.End end = repeat(subject, () -> Optional.of(node.confirmed()));
+        obstacle = subject + " has changed, and this node has not applied that yet";
+        var _ = repeat(subject, () -> Optional.of(node.applied())
+                .filter(applied -> applied.ddlIndex() >= end.changeIndex()
+                        || tables.stream().allMatch(name -> applied.entry(name).equals(end.catalog().entry(name)))));
     }
 
     /** The table that has the rows: behind a materialized view, a Distributed or a Buffer table. */

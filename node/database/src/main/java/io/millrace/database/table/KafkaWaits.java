@@ -1,5 +1,6 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
@@ -47,6 +48,7 @@ public final class KafkaWaits {
 
     private final TableServices services;
     private final Supplier<Catalog> catalog;
+    private final LoggedCatalog logged;
     private final Function<UUID, Optional<TableEngine>> engines;
     private final Consumption consumption;
     private volatile @Nullable Feeds latest;
@@ -59,10 +61,12 @@ public final class KafkaWaits {
         Optional<Hindrance> await(TableEntry view, Deadline deadline, QueryContext statement);
     }
 
-    KafkaWaits(TableServices services, Supplier<Catalog> catalog, Function<UUID, Optional<TableEngine>> engines,
+    KafkaWaits(TableServices services, Supplier<Catalog> catalog, LoggedCatalog logged,
+            Function<UUID, Optional<TableEngine>> engines,
             Consumption consumption) {
         this.services = services;
         this.catalog = catalog;
+        this.logged = logged;
         this.engines = engines;
         this.consumption = consumption;
     }
@@ -83,6 +87,16 @@ public final class KafkaWaits {
 
     public KafkaWait of(QueryContext statement) {
         return new KafkaWait(this, services.storage(), services.kafka().ledgers(), statement);
+    }
+
+    /** Returns the catalog whose tables are open on this node. */
+    Catalog applied() {
+        return catalog.get();
+    }
+
+    /** See {@link LoggedCatalog#confirmed}. */
+    LoggedCatalog.End confirmed() {
+        return logged.confirmed(applied());
     }
 
     KafkaFeeds feeds() {

@@ -82,7 +82,7 @@ public final class LiveTables implements CheckedTables {
         this.consumption = new Consumption(this.services, inserts, this, this::catalog,
                 new NewFields(this.services, this::catalog, entry -> newEngine(entry, this.services, this)),
                 this.additions.ddl());
-        this.kafkaWaits = new KafkaWaits(this.services, this::catalog, this::engine, consumption);
+        this.kafkaWaits = new KafkaWaits(this.services, this::catalog, logged, this::engine, consumption);
     }
 
     /** @throws UserException SUPPORT_IS_DISABLED (344) if this node lacks the feature for the table's engine */

@@ -108,7 +108,8 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                         && !ExactlyOnce.isStrict(settings),
                 reads.initialOf(context), QueryOwner.of(context),
                 context.currentUser(), context.principal(), settings,
-                ranges.map(LogRanges::asParameters).orElseGet(context::parameters), context.currentDatabase(),
+                ranges.map(LogRanges::asParameters).orElseGet(() -> LogRanges.ofClient(context.parameters())),
+                context.currentDatabase(),
                 context.now(), context.serverZone(),
                 context.depth() + 1, context.mayBePartial());
         Optional<ScanPredicate> filter = scan.flatMap(ScanRequest::predicate);

@@ -19,6 +19,7 @@ import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,13 @@ public record LogRanges(String view, Map<String, Range> byLog, List<Integer> sto
 
     Map<String, String> asParameters() {
         return Map.of(PARAMETER, CODEC.text(this));
+    }
+
+    /** Returns the parameters of a client's query for the shards. A client can send any name, also that of the ranges. */
+    static Map<String, String> ofClient(Map<String, String> parameters) {
+        Map<String, String> others = new HashMap<>(parameters);
+        others.remove(PARAMETER);
+        return others;
     }
 
     static Optional<LogRanges> in(Map<String, String> parameters) {
@@ -115,7 +123,6 @@ public record LogRanges(String view, Map<String, Range> byLog, List<Integer> sto
     }
 
     private void requireStored(MergeTreeSource table, PartSnapshot parts) {
-
         for (TableColumn column : table.meaning().layout().columns()) {
             if (storedColumns.contains(column.id()) && parts.parts()
                     .stream()

@@ -119,6 +119,28 @@ final class FreshRowsIT {
         assertThat(askAll("SELECT joinGet('far.twice', 'm', toUInt32(4))" + WAIT)).contains("8");
     }
 
+    @Test
+    void itAlsoWaitsForTheColumnsThatTheMessagesBring() throws Exception {
+        createPipeline("wider", SELDOM + ", kafka_new_fields = 'add'");
+        first.run("ALTER TABLE wider.view MODIFY QUERY SELECT * FROM wider.queue");
+        for (int n = 0; n < 3; n++) {
+            send("wider", n, "{\"n\":" + n + ",\"field" + n + "\":7}");
+            assertThat(
+                    cluster.nodes().get(n).ask("SELECT sum(field" + n + ") FROM cluster(default, wider.rows)" + WAIT))
+                    .isEqualTo("7");
+        }
+        send("wider", 0, "{\"n\":3,\"last\":7}");
+        assertThat(first.ask("SELECT * FROM wider.rows LIMIT 0" + WAIT + " FORMAT TSVWithNames"))
+                .isEqualTo("n\tfield0\tfield1\tfield2\tlast");
+    }
+
+    @Test
+    void aParameterOfTheQueryCannotStandForTheRangesOfAnIncrementalView() throws Exception {
+        createPipeline("ranged", SELDOM);
+        first.run("INSERT INTO ranged.rows VALUES (1)");
+        assertThat(first.ask("param_log+ranges=1", "SELECT sum(n) FROM ranged.all_rows")).isEqualTo("1");
+    }
+
     private static List<String> askAll(String query) throws Exception {
         List<String> answers = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {

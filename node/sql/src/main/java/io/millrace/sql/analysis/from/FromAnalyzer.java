@@ -105,11 +105,11 @@ public final class FromAnalyzer {
         String found = database == null ? "" : database;
         QualifiedName full = QualifiedName.of(found, name.name());
         Optional<TableSource> temporary = analyzer.context().temporaryTable(name);
-        TableSource source = temporary.or(() -> open(full, isGranted)).orElseThrow(() -> unknownTable(t, found));
+        TableSource opened = temporary.or(() -> open(full, isGranted)).orElseThrow(() -> unknownTable(t, found));
         analyzer.context().usage().addTable(full);
-        if (temporary.isEmpty()) {
-            analyzer.awaitKafka(full);
-        }
+        TableSource source = temporary.isEmpty() && analyzer.setting(QuerySettings.WAIT_FOR_KAFKA)
+                ? openAfterWait(full, isGranted).orElseThrow(() -> unknownTable(t, found))
+                : opened;
         List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
         FromClause rows = analyzer.indirectly(() -> temporary.isPresent() ? read(t, source, qualifiers)
                 : guarded(t, full, source, qualifiers, isGranted));
@@ -119,6 +119,12 @@ public final class FromAnalyzer {
     private Optional<TableSource> open(QualifiedName name, boolean isGranted) {
         return (isGranted ? analyzer.tables().find(name) : analyzer.tables().open(name))
                 .or(() -> BuiltInTables.system(Objects.requireNonNull(name.database()), name.name()));
+    }
+
+    /** The messages that the query waits for may bring new columns, so the table is opened again after them. */
+    private Optional<TableSource> openAfterWait(QualifiedName name, boolean isGranted) {
+        analyzer.awaitKafka(name);
+        return open(name, isGranted);
     }
 
     /** What the reader may see of a table. */
