@@ -150,8 +150,7 @@ final class AppliedState {
     }
 
     /** The same for a table that is not open, with its parts and other records. */
-    static void deleteClosed(PartStore store, UUID tableId) {
-        StoreBatch batch = new StoreBatch();
+    static void deleteClosed(PartStore store, UUID tableId, StoreBatch batch) {
         List.of(SPACE, PUBLISHED_SPACE, FirstFill.SPACE, PartLosses.SPACE)
                 .forEach(name -> batch.delete(store.space(name), tableId.toString()));
         batch.delete(store.space(FirstFill.SPACE), tableId + FirstFill.HIDDEN);

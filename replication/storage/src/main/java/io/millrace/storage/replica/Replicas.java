@@ -14,7 +14,9 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.StoreBatch;
 import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.store.TableTombstones;
 import io.millrace.storage.transfer.CopyQuestion;
 import io.millrace.storage.transfer.ServedFile;
 import io.millrace.storage.transfer.TableState;
@@ -140,8 +142,13 @@ public final class Replicas implements AutoCloseable {
         drops.scan("").keySet().stream().map(UUID::fromString).forEach(this::deleteLater);
     }
 
+    /** An insert that began before the table was closed may still prepare a part, so this drop leaves a tombstone too. */
     private void deleteLater(UUID closedTable) {
-        deletions.put(closedTable, () -> AppliedState.deleteClosed(context.store(), closedTable));
+        deletions.put(closedTable, () -> {
+            StoreBatch batch = new StoreBatch();
+            new TableTombstones(context.store()).add(closedTable, batch);
+            AppliedState.deleteClosed(context.store(), closedTable, batch);
+        });
     }
 
     /** @throws RetriableException the disk refuses, or another thread is deleting the parts. No later table with this id may open then */
@@ -220,7 +227,7 @@ public final class Replicas implements AutoCloseable {
 
     /** Deletes what the store has of a table that is not open, so that it opens as a new replica. ZooKeeper is left alone. */
     public static void deleteClosed(PartStore store, UUID tableId) {
-        AppliedState.deleteClosed(store, tableId);
+        AppliedState.deleteClosed(store, tableId, new StoreBatch());
     }
 
     /**

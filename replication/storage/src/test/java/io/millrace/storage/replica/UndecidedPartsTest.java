@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.commit.TruncatedOutcomeException;
+import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
@@ -21,6 +22,7 @@ import io.millrace.coordination.memory.MultiFault;
 import io.millrace.storage.memory.DiskStep;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -106,6 +108,23 @@ final class UndecidedPartsTest {
         ReplicaRig.follow(attachedAgain);
 
         assertNothingPrepared(a);
+    }
+
+    @Test
+    void aStartRemovesWhatWasPreparedAfterTheDropOfAClosedTable() {
+        ReplicaRig a = following(zooKeeper, "a");
+        a.store.useSecondLayout();
+        a.table.close(false);
+        a.replicas.close(ReplicaRig.TABLE);
+        a.replicas.drop(ReplicaRig.TABLE, ReplicaRig.PATH);
+        var _ = a.prepare(10);
+        assertThat(a.store.records()).hasSize(1);
+        a.store.close();
+
+        try (PartStore restarted = PartStore.open(a.disk.open(), Failpoints.NONE, InstantSource.fixed(Instant.EPOCH))) {
+            assertThat(restarted.records()).isEmpty();
+        }
+        assertThat(a.disk.partsAndPending()).isEmpty();
     }
 
     @Test
