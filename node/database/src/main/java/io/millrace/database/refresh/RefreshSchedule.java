@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
@@ -27,6 +28,9 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
     /** An incremental view rests twice as long as its round has exceeded this time. Rounds are longer when changes pile up, or the cores are busy. */
     private static final long SHORT_ROUND_MS = 1000;
     private static final long LONGEST_REST_MS = 10_000;
+
+    /** Clocks that agree well enough differ by less than this. */
+    private static final long CLOCK_TOLERANCE_MS = 60_000;
 
     record Dependency(String uuid, RefreshClause clause, RefreshState.Success success) {}
 
@@ -100,6 +104,16 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
 
     boolean isDue(RefreshState state, long nowMs) {
         return dueMs(state) <= nowMs && !isBlocked(state);
+    }
+
+    /**
+     * Returns the state with which an incremental view goes on if its last round lies in the future. It would otherwise stand still until
+     * the clock is there again. Other views do wait, since a slot that is refreshed again could append its rows twice.
+     */
+    Optional<RefreshState> afterClockSetBack(RefreshState state, long nowMs) {
+        return Optional.of(state)
+                .filter(_ -> clause.isIncremental() && state.attempt().atMs() > nowMs + CLOCK_TOLERANCE_MS)
+                .map(ahead -> ahead.setBackTo(nowMs).askedFor());
     }
 
     RefreshState first(String instance, long nowMs) {

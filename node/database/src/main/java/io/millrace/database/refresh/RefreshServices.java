@@ -35,8 +35,9 @@ record RefreshServices(LiveTables tables, TableServices services, CurrentCatalog
         return storage().context();
     }
 
+    /** All nodes follow the stored times, so one clock that is ahead must not get into them. */
     long nowMs() {
-        return node().clock().millis();
+        return node().links().clock().millis();
     }
 
     StorageServices storage() {

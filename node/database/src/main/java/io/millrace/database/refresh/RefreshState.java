@@ -89,6 +89,13 @@ record RefreshState(@Stored(inline = true) Slots slots, @Stored(inline = true) S
         return new RefreshState(slots, success, attempt, isStopped, timeMs, round);
     }
 
+    /** The schedule goes on as if the last attempt had ended at this time. */
+    RefreshState setBackTo(long timeMs) {
+        return new RefreshState(new Slots(timeMs, slots.used(), slots.failures(), 0), success,
+                new Attempt(attempt.node(), attempt.instance(), attempt.number(), false, timeMs, attempt.error()),
+                isStopped, 0, round);
+    }
+
     /** Makes a refresh due at once, for whichever node may run it. */
     RefreshState askedFor() {
         return with(new Slots(slots.doneUpToMs(), slots.used(), slots.failures(), 1), success);

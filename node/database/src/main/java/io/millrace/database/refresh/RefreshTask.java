@@ -225,6 +225,11 @@ final class RefreshTask implements Loop.Step {
         if (isStopped || state.isStopped()) {
             return LONGEST_WAIT;
         }
+        Optional<RefreshState> setBack = view.schedule().afterClockSetBack(state, nowMs);
+        if (setBack.isPresent()) {
+            var _ = view.write(setBack.get());
+            return Duration.ZERO;
+        }
         if (sharedSlots(view).takeOver(view)) {
             return Duration.ZERO;
         }

@@ -7,6 +7,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.Catalogs;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
+import io.millrace.coordination.link.MedianClock;
 import io.millrace.coordination.log.LogIndexes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.MultiFault;
@@ -73,6 +74,21 @@ final class RefreshFaultsTest {
             assertThat(node.rows()).isEqualTo(6L * count);
             node.awaitParts(4 * count);
         }
+    }
+
+    @Test
+    void oneClockThatIsAheadNeitherRefreshesEarlyNorSkipsSlots() {
+        start(PARTS, "APPEND");
+        assertRefreshes(1);
+        MedianClock.Reading right = new MedianClock.Reading(clock.millis(), System.nanoTime());
+        a.shared.node().links().clock().follow(List.of(right, right));
+        hour.addAndGet(3);
+        a.work();
+        assertThat(a.rows()).isEqualTo(6);
+
+        a.shared.node().links().clock().follow(List.of());
+        hour.addAndGet(-2);
+        assertRefreshes(2);
     }
 
     static Stream<Arguments> steps() {

@@ -55,6 +55,26 @@ final class RefreshScheduleTest {
     }
 
     @Test
+    void anIncrementalViewDoesNotWaitForTheTimeOfAClockThatWasSetBack() {
+        RefreshSchedule schedule = schedule("EVERY 5 SECOND INCREMENTAL");
+        RefreshState ahead = succeed(schedule, schedule.first("i", NOW), at("15:00:00"));
+        assertThat(schedule.afterClockSetBack(ahead, at("14:59:30"))).isEmpty();
+
+        RefreshState setBack = schedule.afterClockSetBack(ahead, NOW).orElseThrow();
+
+        assertThat(schedule.isDue(setBack, NOW)).isTrue();
+        assertThat(schedule.afterClockSetBack(setBack, NOW)).isEmpty();
+        assertThat(schedule.dueMs(succeed(schedule, setBack, NOW))).isEqualTo(at("12:49:05"));
+    }
+
+    @Test
+    void anotherViewDoesNotRefreshASlotAgainAfterAClockWasSetBack() {
+        RefreshSchedule schedule = schedule("EVERY 1 HOUR APPEND");
+        assertThat(schedule.afterClockSetBack(succeed(schedule, schedule.first("i", NOW), at("15:00:00")), NOW))
+                .isEmpty();
+    }
+
+    @Test
     void aNewViewIsDueAndMissedSlotsMakeOneRefresh() {
         RefreshSchedule schedule = schedule("EVERY 1 HOUR OFFSET 50 MINUTE");
         assertThat(schedule.isDue(schedule.first("i", NOW), NOW)).isTrue();

@@ -52,7 +52,7 @@ record CursorRelease(StorageServices storage, CurrentCatalog catalog,
         held.forEach(replica -> new Tables(storage.context().znodes()).head(replica.path())
                 .ifPresent(head -> heads.put(replica.path(), head)));
         Catalog current = catalog.require();
-        long nowMs = storage.context().clock().millis();
+        long nowMs = storage.context().links().clock().millis();
         Map<String, RefreshStatus> views = statuses.get()
                 .stream()
                 .collect(Collectors.toMap(status -> status.view().uuid().toString(), status -> status));

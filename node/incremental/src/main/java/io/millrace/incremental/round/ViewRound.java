@@ -120,7 +120,7 @@ public final class ViewRound {
         private final ViewShape shape;
         private final Planning planning;
         private final ViewLogs logs;
-        private final long asOfMs = services.storage().context().clock().millis();
+        private final long asOfMs = services.storage().context().links().clock().millis();
         private final MergeTreeSource result;
         private RoundState committed = last;
 

@@ -36,7 +36,7 @@ final class StoredRun {
         String owner = node.context().newUuid().toString();
 
         Verification begun = verifications.update(queue,
-                before -> before.begunBy(owner, mirror.settings().repairs(), node.context().clock().millis()));
+                before -> before.begunBy(owner, mirror.settings().repairs(), node.context().links().clock().millis()));
         this.stored = begun.running().orElseThrow();
         this.findings = stored.findings();
         this.isRequested = begun.isRequested();

@@ -78,7 +78,7 @@ final class TableVerification {
         RowFindings findings = run.findings();
         MirrorVerdict verdict = findings.unrepaired() > 0 ? MirrorVerdict.DIFFERS : ending.verdict();
         VerifyReport report = new VerifyReport(verdict, run.request(), mirror.occasion(), run.startMs(),
-                node.context().clock().millis(), run.cursor().comparedRows(), findings,
+                node.context().links().clock().millis(), run.cursor().comparedRows(), findings,
                 (followed + " " + ending.reason()).strip(), ending.isWarning(),
                 notes.stream().limit(MOST_NOTES).toList());
         boolean isNew = run.end(report);

@@ -146,7 +146,7 @@ public final class Verifier implements Loop.Step {
     }
 
     private void startTasks() {
-        long nowMs = node.context().clock().millis();
+        long nowMs = node.context().links().clock().millis();
         pauses.values().removeIf(Deadline::isPassed);
         for (Scheduled each : mirrors) {
             Verification verification = verifications.recent(each.mirror().id());
