@@ -206,11 +206,6 @@ public final class SimulatedKafka {
         group(group).committed().put(partition, offset);
     }
 
-    /** As Kafka's tools do it: deletes the group's offset. */
-    public synchronized void deleteCommitted(String group, TopicPartition partition) {
-        group(group).committed().remove(partition);
-    }
-
     /** The names of a group's members. */
     public synchronized List<String> members(String group) {
         return group(group).memberNames();

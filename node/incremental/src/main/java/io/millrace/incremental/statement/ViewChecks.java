@@ -42,16 +42,6 @@ import java.util.stream.Stream;
 public record ViewChecks(CheckedTables tables, Supplier<Catalog> live, QueryResources resources) implements DdlHook {
 
     @Override
-    public DdlStatement complete(DdlStatement statement, String database) {
-        return statement;
-    }
-
-    @Override
-    public void checkDrop(TableEntry table, Catalog catalog, QueryContext context) {
-        // Any table may be dropped. A view that reads it stops until there is one of that name again.
-    }
-
-    @Override
     public DdlStatement prepareDraft(DdlStatement statement, CheckedTables draft, Catalog catalog,
             QueryContext context) {
         return statement instanceof DdlStatement.CreateMaterializedView view && view.refresh() != null

@@ -24,10 +24,12 @@ public interface DdlHook {
     }
 
     /** The statement as it is to be logged. */
-    DdlStatement complete(DdlStatement statement, String database);
+    default DdlStatement complete(DdlStatement statement, String database) {
+        return statement;
+    }
 
     /** Throws if the table must not be dropped or replaced now. With ON CLUSTER, each shard is asked. */
-    void checkDrop(TableEntry table, Catalog catalog, QueryContext context);
+    default void checkDrop(TableEntry table, Catalog catalog, QueryContext context) {}
 
     Guard guard(DdlStatement statement, QueryContext context);
 

@@ -2,7 +2,6 @@ package io.millrace.database.statement.define;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
-import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.WeakOutputs;
 import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.syntax.DdlStatement;
@@ -15,16 +14,6 @@ import java.util.stream.Stream;
 
 /** Tells the author of a statement that lets a view write to a {@linkplain WeakOutputs target without transactions}, or refuses it. */
 public final class WeakOutputHook implements DdlHook {
-    @Override
-    public DdlStatement complete(DdlStatement statement, String database) {
-        return statement;
-    }
-
-    @Override
-    public void checkDrop(TableEntry table, Catalog catalog, QueryContext context) {
-        // Dropping a table gives no view a new target.
-    }
-
     @Override
     public Guard guard(DdlStatement statement, QueryContext context) {
         Set<String> notices = new LinkedHashSet<>();
