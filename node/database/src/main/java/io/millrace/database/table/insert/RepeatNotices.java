@@ -51,6 +51,13 @@ final class RepeatNotices {
                 + " not for each partition. To store these rows, insert them with another token.";
     }
 
+    static String takenByView(String table) {
+        return "A block for " + table
+                + " repeats an earlier one. The target of a view does not deduplicate, and so takes its rows"
+                + " again. Send INSERTs with an insert_deduplication_token, or give that target a Replicated engine or a"
+                + " non_replicated_deduplication_window.";
+    }
+
     /** Returns the error for an INSERT that would both drop blocks with other rows and store new ones. */
     static UserException mixedBlocks(String table, String token) {
         return new UserException(ErrorCode.INCORRECT_DATA, "An earlier INSERT into " + table + " with the token "

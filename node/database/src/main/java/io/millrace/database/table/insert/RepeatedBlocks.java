@@ -13,6 +13,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.engine.TableWrite;
+import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /**
  * Keeps a repeated INSERT away from views that were populated. Such a view got the older rows of its source without their block hashes, so
@@ -86,6 +88,21 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
     /** Whether there are rows, and none of their tables has had them before. This asks ZooKeeper. */
     boolean areAllNew(List<InsertPlan.Routed> routed) {
         return !routed.isEmpty() && routed.stream().allMatch(rows -> witnessesOf(rows).isEmpty());
+    }
+
+    /** Whether a table that would recognize a repeat of these rows passes them on to a MergeTree table that would not. */
+    boolean reachesTargetWithoutHash(List<InsertPlan.Routed> routed) {
+        Map<Boolean, List<InsertPlan.Routed>> byHash = routed.stream()
+                .filter(rows -> rows.table().rows() instanceof MergeTreeSource)
+                .collect(Collectors.partitioningBy(rows -> hashes
+                        .apply(rows.viewPath(), ((MergeTreeSource) rows.table().rows()).meaning().isDeduplicating())
+                        .isPresent()));
+        return byHash.getOrDefault(true, List.of())
+                .stream()
+                .map(InsertPlan.Routed::viewPath)
+                .anyMatch(source -> byHash.getOrDefault(false, List.of())
+                        .stream()
+                        .anyMatch(rows -> source.isEmpty() || isBelow(rows, source)));
     }
 
     private static boolean isBelow(InsertPlan.Routed rows, String viewPath) {

@@ -338,7 +338,10 @@ public final class TableWriter implements InsertWriter {
             CommitGuard otherRows = !contentEnding.isEmpty() && (options.deduplicateInViews() || isStrict)
                     ? new OtherRowsGuard(contentEnding)
                     : CommitGuard.NONE;
-            insert.alsoGuardBy(otherRows.and(new RepeatGuard(this::refusalOf)));
+            Supplier<Optional<String>> doubling = () -> Optional.of(RepeatNotices.takenByView(definition.fullName()))
+                    .filter(_ -> options.deduplicateInViews()
+                            && new RepeatedBlocks(shards, hashes).reachesTargetWithoutHash(routed));
+            insert.alsoGuardBy(otherRows.and(new RepeatGuard(earlier -> refusalOf(earlier, doubling))));
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
             hasMetOtherRows = outcome.targets()
@@ -352,6 +355,7 @@ public final class TableWriter implements InsertWriter {
             judgeRepeat(outcome);
             if (outcome.targets().stream().anyMatch(TargetResult.AlreadyThere.class::isInstance)) {
                 announceRepeat();
+                doubling.get().filter(toldRisks::add).ifPresent(this::warn);
             }
             storeDroppedAgain(insert, outcome, routed, hashes, optimize);
             insert.awaitSent(outcome);
@@ -441,14 +445,21 @@ public final class TableWriter implements InsertWriter {
                 .ifPresent(this::warn);
     }
 
-    /** Returns the error with which the INSERT fails, before its commit, if a target has had the block in this way. */
-    private Optional<UserException> refusalOf(TargetResult.AlreadyThere earlier) {
+    /**
+     * Returns the error with which the INSERT fails, before its commit, if a target has had the block in this way.
+     *
+     * @param doubling gives the risk if the target of a view would take the block again
+     */
+    private Optional<UserException> refusalOf(TargetResult.AlreadyThere earlier, Supplier<Optional<String>> doubling) {
         if (!earlier.existingToken().endsWith(tokenEnding)) {
             return Optional.empty(); // the caller learns from hasMetOtherRows that this is no repeat
         }
         String table = definition.fullName();
         return RepeatNotices.ofLoss(earlier, table)
-                .or(() -> RepeatNotices.ofFormerKey(earlier, table).filter(_ -> isStrict).map(ExactlyOnce::refusal));
+                .or(() -> RepeatNotices.ofFormerKey(earlier, table)
+                        .or(doubling)
+                        .filter(_ -> isStrict)
+                        .map(ExactlyOnce::refusal));
     }
 
     /**

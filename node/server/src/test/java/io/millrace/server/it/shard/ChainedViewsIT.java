@@ -86,7 +86,7 @@ final class ChainedViewsIT {
     }
 
     @Test
-    void aRepeatedInsertIsNotSeenTwice() throws Exception {
+    void aViewSeesTheRowsOfARepeatedInsertOnceInItsSource() throws Exception {
         createChain(first(), "again", "ReplicatedMergeTree", "db.parcels");
         String insert = "INSERT INTO db.parcels VALUES (1, 'a'), (2, 'b')";
         run(first(), "again", insert);

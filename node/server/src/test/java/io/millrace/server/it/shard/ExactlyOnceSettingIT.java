@@ -153,6 +153,27 @@ final class ExactlyOnceSettingIT {
     }
 
     @Test
+    void aRepeatThatOnlyTheSourceRecognizesSaysSoOrIsRefused() throws Exception {
+        String insert = "INSERT INTO known VALUES (1)";
+        writer.run("CREATE TABLE known (n UInt8) ENGINE = ReplicatedMergeTree ORDER BY n",
+                "CREATE MATERIALIZED VIEW of_known ENGINE = MergeTree ORDER BY n AS SELECT n FROM known");
+        assertThat(noticesOf(writer, STRICT, insert)).isEmpty();
+
+        assertThat(writer.ask(STRICT, insert)).contains("Code: 344", "non_replicated_deduplication_window");
+        assertThat(writer.ask("SELECT count() FROM of_known")).isEqualTo("1");
+        assertThat(noticesOf(writer, "", insert)).singleElement()
+                .asString()
+                .contains("again", "insert_deduplication_token");
+        assertThat(noticesOf(writer, "deduplicate_blocks_in_dependent_materialized_views=0", insert)).isEmpty();
+        assertThat(writer.ask("SELECT (SELECT count() FROM known), count() FROM of_known")).isEqualTo("1\t3");
+
+        String withToken = "INSERT INTO known SETTINGS insert_deduplication_token = 't' VALUES (2)";
+        assertThat(noticesOf(writer, STRICT, withToken)).isEmpty();
+        assertThat(noticesOf(writer, STRICT, withToken)).isEmpty();
+        assertThat(writer.ask("SELECT count() FROM of_known")).isEqualTo("4");
+    }
+
+    @Test
     void anInsertAcrossARollbackWrapsNoNumber() throws Exception {
         writer.run("CREATE TABLE narrow (k UInt8, n UInt32) ORDER BY k", "INSERT INTO narrow VALUES (1, 1)",
                 "REBUILD TABLE narrow MODIFY COLUMN n UInt64");
