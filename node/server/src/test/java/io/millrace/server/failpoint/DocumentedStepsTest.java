@@ -26,6 +26,12 @@ final class DocumentedStepsTest {
     /** A numbered list in a package's documentation. */
     private record Protocol(String name, String packageInfo, String heading) {}
 
+    private static final List<String> MODULES = List.of("coordination", "replication/storage", "kafka-ingest/ingest",
+            "node/catalog",
+            "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines", "node/jobs",
+            "node/incremental", "node/folders",
+            "node/server");
+
     private static final List<Protocol> PROTOCOLS = List.of(
             new Protocol("consume", "kafka-ingest/ingest/src/main/java/io/millrace/ingest/consume", "Steps"),
             new Protocol("folder", "node/folders/src/main/java/io/millrace/folders", "Steps"),
@@ -127,6 +133,7 @@ final class DocumentedStepsTest {
             Map.entry("node/lake/api", "each step is one write, and IcebergTableTest fails between them"),
             Map.entry("replication/cold", "it only reads, and its cache is checked when it is used"),
             Map.entry("node/remote", "it only reads, and nothing of it is durable"),
+            Map.entry("node/incremental", "a round is a refresh, and has its failpoints"),
             Map.entry("node/round", "its reader has the failpoints, as job.2 and job.3"),
             Map.entry("node/table/mask", "it only reads, and its masks are in memory"),
             Map.entry("node/table/deduplication", "only its last step is durable, and that is the commit of the block"),
@@ -229,10 +236,7 @@ final class DocumentedStepsTest {
     void everyProtocolIsHere() throws IOException {
         List<String> known = PROTOCOLS.stream().map(Protocol::packageInfo).toList();
         List<String> forgotten = new ArrayList<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
-                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines", "node/jobs",
-                "node/folders",
-                "node/server")) {
+        for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(f -> f.endsWith("package-info.java")).toList()) {
                     String text = read(file);
@@ -254,10 +258,7 @@ final class DocumentedStepsTest {
     @Test
     void everyClassOfNamesIsListed() throws IOException {
         Set<String> found = new TreeSet<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
-                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines", "node/jobs",
-                "node/folders",
-                "node/server")) {
+        for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 files.filter(f -> f.getFileName().toString().matches("\\w+Failpoints\\.java"))
                         .filter(f -> !f.endsWith("ArmedFailpoints.java") && !f.endsWith("DeclaredFailpoints.java"))

@@ -147,7 +147,7 @@ final class GuardedEnsembleIT {
             server.destroy();
             nodes.awaitAnswer(1, "INSERT INTO t VALUES (4)", "<>");
             nodes.node(1).process().destroy();
-            nodes.node(1).process().waitFor();
+            assertThat(nodes.node(1).process().waitFor(Duration.ofMinutes(2))).isTrue();
             assertThat(server.isAlive()).isFalse();
             assertThat(nodes.node(1).log()).content().containsOnlyOnce("ZooKeeper server has failed");
         }

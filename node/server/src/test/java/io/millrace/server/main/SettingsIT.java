@@ -160,10 +160,12 @@ final class SettingsIT {
             for (Probe probe : batch) {
                 String query = selectOf(List.of(probe)) + " FROM one_row ";
                 List<Probe> others = batch.stream().filter(other -> !other.equals(probe)).toList();
+                String without = node.ask(query + (others.isEmpty() ? "" : clauseOf(others)));
+                softly.assertThat(without).as("without %s", probe.setting()).doesNotContain("SYNTAX_ERROR");
                 softly.assertThat(node.ask(query + clauseOf(batch)))
                         .as(probe.setting())
                         .doesNotStartWith("Code:")
-                        .isNotEqualTo(node.ask(query + clauseOf(others)));
+                        .isNotEqualTo(without);
             }
         }
         softly.assertAll();

@@ -50,7 +50,7 @@ final class FolderRowsIT {
 
     @AfterEach
     void dropDatabase() throws Exception {
-        folder.ask("DROP DATABASE IF EXISTS " + folder.database);
+        folder.sql("DROP DATABASE IF EXISTS " + folder.database);
     }
 
     /** Applies the table {@code src} together with more statements, and inserts the ids 1 and 2 into it. */

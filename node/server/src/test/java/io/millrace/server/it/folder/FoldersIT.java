@@ -65,7 +65,7 @@ final class FoldersIT {
 
     @AfterEach
     void dropDatabase() throws Exception {
-        folder.ask("DROP DATABASE IF EXISTS " + folder.database);
+        folder.sql("DROP DATABASE IF EXISTS " + folder.database);
     }
 
     private void send(String... messages) throws Exception {
@@ -545,6 +545,7 @@ final class FoldersIT {
         assertThat(printed).contains("MODIFY SETTING kafka_sasl_password = '[HIDDEN]'", "ALTER NAMED COLLECTION")
                 .doesNotContain("hush");
         assertThat(folder.ask("SELECT * FROM system.query_log") + folder.ask("SELECT * FROM _folders.applied"))
+                .contains("[HIDDEN]", folder.database + ".queue")
                 .doesNotContain("hush-");
         assertThat(
                 folder.mistakesOf(schema.replace("queue", "other").replace("${password}", "[HIDDEN]"), "--allow-drop"))
@@ -700,7 +701,7 @@ final class FoldersIT {
     }
 
     @Test
-    void pipeNamesTheSecretsOfEachTopicApart() throws Exception {
+    void pipeNamesTheVariableOfASecretAfterItsTopic() throws Exception {
         sendOne();
         folder.apply("");
         PrintStream none = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);

@@ -677,7 +677,7 @@ final class KafkaPipelinesIT {
     @Test
     void aMessageThatHasFailedTwiceIsReplayedOnce() throws Exception {
         startWithOneLetter("failed.twice");
-        var _ = answer("SYSTEM SEEK q TO OFFSET 1");
+        assertThat(answer("SYSTEM SEEK q TO OFFSET 1")).doesNotContain("Code:");
         await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "2");
         run("DROP TABLE v", viewOf("toUInt8OrZero"));
 
@@ -689,7 +689,7 @@ final class KafkaPipelinesIT {
     void aLetterThatMayHaveBeenReadAgainStaysUntilItIsForced() throws Exception {
         startWithOneLetter("in.doubt");
         run("DROP TABLE v", "DROP TABLE q", queueOf("in.doubt", "second"));
-        var _ = answer("SYSTEM SEEK q TO LATEST");
+        assertThat(answer("SYSTEM SEEK q TO LATEST")).doesNotContain("Code:");
         run(viewOf("toUInt8OrZero"));
 
         assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).startsWith("0\t1").contains("offset: 1", ".q FORCE");
@@ -705,9 +705,14 @@ final class KafkaPipelinesIT {
                 + "AS SELECT toUInt8(s) AS n FROM q SETTINGS materialized_view_error_mode = 'dead_letter_queue'");
         send("filled.again", "\t1", "\t2", "\t3");
         await("SELECT count() FROM v", "3");
-        run(view + "POPULATE AS SELECT toUInt8OrZero(s) AS n FROM q SETTINGS wait_for_job = 0, max_job_rows_per_second = 1");
-        send("filled.again", "\ta");
-        await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "1");
+        AdminRun.of(node, "failpoint", "arm", JobFailpoints.BEFORE_BATCH + "=pause:120000").expect(0);
+        try {
+            run(view + "POPULATE AS SELECT toUInt8OrZero(s) AS n FROM q SETTINGS wait_for_job = 0");
+            send("filled.again", "\ta");
+            await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "1");
+        } finally {
+            AdminRun.of(node, "failpoint", "disarm", JobFailpoints.BEFORE_BATCH).expect(0);
+        }
         await("SELECT count() FROM v", "4");
 
         assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).startsWith("0\t1").contains("POPULATE");

@@ -24,7 +24,7 @@ public final class LakeLines {
                 "pyiceberg is missing: run cluster-tests/run install-pyiceberg, or set -Dmillrace.tests.python");
     }
 
-    /** Returns the rows as TabSeparated, or the error. */
+    /** Returns the rows as TabSeparated. */
     public static List<String> of(Path table) throws IOException, InterruptedException {
         Path output = table.resolveSibling(table.getFileName() + ".tsv");
         Process reader = new ProcessBuilder(PYTHON.toString(), "../../cluster-tests/src/test/python/print_lake.py",
@@ -34,6 +34,7 @@ public final class LakeLines {
                 .start();
         try {
             assertThat(reader.waitFor(Duration.ofMinutes(2))).isTrue();
+            assertThat(reader.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             reader.destroyForcibly();
         }

@@ -125,6 +125,7 @@ class KeySeekIT {
         String create = create(keys, engine, random);
         String source = engine.equals("MergeTree") ? "t" : "t FINAL";
         node.run("CREATE OR REPLACE TABLE plain ENGINE = Memory AS SELECT *, _part_offset AS place FROM " + source);
+        int comparedCount = 0;
         for (int round = 0; round < FILTERS; round++) {
             String filter = filter(keys, random);
             String query = random.nextInt(4) > 0
@@ -137,8 +138,11 @@ class KeySeekIT {
                 assertThat(node.ask("min_rows_for_final_masks=" + masks, asked))
                         .as("seed %d, masks from %s rows: %s; %s", seed, masks, create, asked)
                         .isEqualTo(expected.body().strip());
+                comparedCount++;
             }
         }
+        assertThat(comparedCount).as("seed %d: comparisons, two for each filter that is valid", seed)
+                .isGreaterThanOrEqualTo(FILTERS);
     }
 
     /** Without {@code optimize_on_insert}, the rows of a key are in several granules of a part. */
