@@ -62,7 +62,6 @@ final class FullSoakIT {
         try (SeaweedFs s3 = new SeaweedFs(store);
                 Site site = new Site(cluster, s3);
                 Load load = new Load(site, SEED, violations::add)) {
-            load.addMirrorAndRepeats(SEED);
             Inspection inspection = new Inspection(site, load, lake);
             try {
                 soak(site, load, inspection, time);

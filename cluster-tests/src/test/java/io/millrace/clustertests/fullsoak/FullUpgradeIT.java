@@ -49,7 +49,7 @@ final class FullUpgradeIT {
             Dashboards.Floor saved = load.ends();
             site.sql().run("BACKUP ALL TO " + OLD_BACKUP + " SETTINGS password = '" + Site.BACKUP_PASSWORD + "'");
             try (Dashboards dashboards = new Dashboards(site::nodes, load.history(), saved, violations::add)) {
-                upgrade(load, inspection, dashboards);
+                upgrade(site, load, inspection, dashboards);
                 load.startJobs();
                 ShopJobs.awaitDone(site.sql());
                 say("this release has run jobs, and made the scheduled backup " + site.awaitScheduledBackup());
@@ -62,30 +62,40 @@ final class FullUpgradeIT {
             site.replaceCluster();
             site.restore(OLD_BACKUP, saved);
             inspection.compareStreams();
+            load.source().expectQuestionsAgain();
+            inspection.compareMirrorAndRepeats();
             assertThat(violations).isEmpty();
             say("the older release's backup is restored into an empty cluster");
         }
         Cluster.deleteTree(store);
     }
 
-    /** The releases meet within each shard, and then as whole shards. */
-    private void upgrade(Load load, Inspection inspection, Dashboards dashboards) throws Exception {
-        resume(load);
-        restart(0, newer, dashboards);
-        restart(2, newer, dashboards);
+    /**
+     * The releases meet within each shard, and then as whole shards. Jobs are under way when the first node is upgraded, when it
+     * goes back, and when the last node is upgraded.
+     */
+    private void upgrade(Site site, Load load, Inspection inspection, Dashboards dashboards) throws Exception {
+        resume(site, load);
+        restart(0, newer, load, dashboards);
+        restart(2, newer, load, dashboards);
+        ShopJobs.awaitDone(site.sql());
         pauseAndCompare(load, inspection);
-        resume(load);
-        restart(0, older, dashboards);
-        restart(3, newer, dashboards);
+        load.source().changeSchemas();
+        resume(site, load);
+        restart(0, older, load, dashboards);
+        restart(3, newer, load, dashboards);
+        ShopJobs.awaitDone(site.sql());
         pauseAndCompare(load, inspection);
-        resume(load);
-        restart(0, newer, dashboards);
-        restart(1, newer, dashboards);
+        restart(0, newer, load, dashboards);
+        resume(site, load);
+        restart(1, newer, load, dashboards);
+        ShopJobs.awaitDone(site.sql());
     }
 
-    private void restart(int number, Distribution with, Dashboards dashboards) throws Exception {
+    private void restart(int number, Distribution with, Load load, Dashboards dashboards) throws Exception {
         dashboards.expect(Excuses.Kind.NODE_AWAY, List.of(cluster.nodes().get(number)));
         cluster.nodes().get(number).process().stop(Site.TIMEOUT);
+        load.source().changeRows(1);
         Node node = cluster.with(with, cluster.nodes().get(number));
         node.process().start();
         node.awaitReady(Site.TIMEOUT);
@@ -93,9 +103,11 @@ final class FullUpgradeIT {
         say(node + (with.equals(newer) ? " is upgraded" : " is back at the older release"));
     }
 
-    private static void resume(Load load) {
+    private static void resume(Site site, Load load) throws Exception {
         load.resumeStreams();
         load.clerk().resume();
+        load.startJobs();
+        assertThat(site.sql().number("SELECT count() FROM system.jobs WHERE status = 'running'")).isPositive();
     }
 
     private void pauseAndCompare(Load load, Inspection inspection) throws Exception {

@@ -41,10 +41,14 @@ final class Inspection {
             if (load.hasRunJobs()) {
                 await(node + " has each change once in the populated view", () -> ShopJobs.judge(sql));
             }
-            if (load.hasMirrorAndRepeats()) {
-                load.source().awaitEqual(node.sql(), "on " + node);
-                comparedRowCount += load.repeats().compare(node.sql());
-            }
+        }
+        compareMirrorAndRepeats();
+    }
+
+    void compareMirrorAndRepeats() throws IOException, InterruptedException {
+        for (Node node : site.nodes()) {
+            load.source().awaitEqual(node.sql(), "on " + node);
+            comparedRowCount += load.repeats().compare(node.sql());
         }
     }
 

@@ -13,7 +13,6 @@ import io.millrace.clustertests.shard.RepeatStream;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -31,8 +30,8 @@ final class Load implements AutoCloseable {
     private final ChangeProducer changes;
     private final RecordingProducer clicks;
     private final Clerk clerk;
-    private Optional<RepeatStream> repeats = Optional.empty();
-    private Optional<RandomSource> source = Optional.empty();
+    private final RepeatStream repeats;
+    private final RandomSource source;
     private int mutationCount;
     private int jobTurn;
 
@@ -52,16 +51,9 @@ final class Load implements AutoCloseable {
         clicks.allow(Long.MAX_VALUE);
         clicks.start();
         clerk = new Clerk(site.nodes(), CLERK_REST);
-    }
-
-    void addMirrorAndRepeats(long seed) throws Exception {
-        source = Optional.of(new RandomSource(site.cluster(), MIRROR, new Random(seed)));
-        owner().run("CREATE DATABASE " + MIRROR + " ENGINE = Debezium('{broker}', '" + source().topics() + "')");
-        repeats = Optional.of(new RepeatStream(site.cluster().bootstrap(), site.sql(), REPEATS_PER_SECOND, seed));
-    }
-
-    boolean hasMirrorAndRepeats() {
-        return repeats.isPresent();
+        source = new RandomSource(site.cluster(), MIRROR, new Random(seed));
+        owner().run("CREATE DATABASE " + MIRROR + " ENGINE = Debezium('{broker}', '" + source.topics() + "')");
+        repeats = new RepeatStream(bootstrap, site.sql(), REPEATS_PER_SECOND, seed);
     }
 
     private SqlClient owner() {
@@ -81,11 +73,11 @@ final class Load implements AutoCloseable {
     }
 
     RepeatStream repeats() {
-        return repeats.orElseThrow();
+        return repeats;
     }
 
     RandomSource source() {
-        return source.orElseThrow();
+        return source;
     }
 
     int mutationCount() {
@@ -126,25 +118,21 @@ final class Load implements AutoCloseable {
     /** Returns when the broker has all that is in the records. */
     void pauseStreams() throws InterruptedException {
         changes.pause();
-        if (hasMirrorAndRepeats()) {
-            repeats().pause();
-        }
+        repeats.pause();
         clicks.quiesce(Site.TIMEOUT);
         clicks.check();
     }
 
     void resumeStreams() {
         changes.resume();
-        repeats.ifPresent(RepeatStream::resume);
+        repeats.resume();
         clicks.resume();
     }
 
     @Override
     public void close() throws InterruptedException {
         clerk.close();
-        if (hasMirrorAndRepeats()) {
-            repeats().close();
-        }
+        repeats.close();
         clicks.close();
         changes.close();
     }

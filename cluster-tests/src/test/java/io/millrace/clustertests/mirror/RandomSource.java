@@ -21,6 +21,8 @@ public final class RandomSource {
     private final PostgreSql database;
     /** By table, for the question that its last schema change raises. */
     private final Map<String, String> answers = new HashMap<>();
+    /** Those of the answers that the mirror may still ask for. */
+    private final Map<String, String> openAnswers = new HashMap<>();
 
     /**
      * @param cluster its broker runs
@@ -52,6 +54,12 @@ public final class RandomSource {
             answers.put(table.name(), change.answer());
             System.out.println(change.sql().lines().findFirst().orElseThrow());
         }
+        expectQuestionsAgain();
+    }
+
+    /** Call it after a restore that has taken the mirror back to before the last schema changes. */
+    public void expectQuestionsAgain() {
+        openAnswers.putAll(answers);
     }
 
     public void changeRows(int batchCount) throws IOException, InterruptedException {
@@ -64,13 +72,13 @@ public final class RandomSource {
 
     /** Answers the questions that the mirror has now. */
     void answer(SqlClient sql) throws IOException, InterruptedException {
-        mirrorAt(sql).answer(answers);
+        mirrorAt(sql).answer(openAnswers);
     }
 
     /** It answers the mirror's questions meanwhile. */
     public void awaitEqual(SqlClient sql, String when) throws InterruptedException {
-        mirrorAt(sql).awaitEqual(when, answers);
-        answers.clear();
+        mirrorAt(sql).awaitEqual(when, openAnswers);
+        openAnswers.clear();
     }
 
     private Mirror mirrorAt(SqlClient sql) {
