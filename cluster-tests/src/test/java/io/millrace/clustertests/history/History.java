@@ -28,6 +28,8 @@ public final class History {
 
     record LostShard(String shard, Call call) {}
 
+    record Absence(String shard, Call call) {}
+
     record Restore(Call backup, Call call) {}
 
     final Map<Long, Message> messages = new HashMap<>();
@@ -45,7 +47,7 @@ public final class History {
     /** The rows are out of their table at some time of the call, and back at its end. */
     final List<RowChange> detachments = new ArrayList<>();
     final List<Call> rebalances = new ArrayList<>();
-    final List<Call> shardAbsences = new ArrayList<>();
+    final List<Absence> shardAbsences = new ArrayList<>();
     final List<LostShard> lostShards = new ArrayList<>();
     final List<Restore> restores = new ArrayList<>();
     final List<Read> reads = new ArrayList<>();
@@ -127,8 +129,8 @@ public final class History {
     }
 
     /** A shard was removed with its rows, and was back at the end of that time. */
-    public synchronized void shardWasAway(long fromNs, long toNs) {
-        shardAbsences.add(Call.ok(fromNs, toNs));
+    public synchronized void shardWasAway(String shard, long fromNs, long toNs) {
+        shardAbsences.add(new Absence(shard, Call.ok(fromNs, toNs)));
     }
 
     /** A shard was removed with FORCE, and its rows are lost. */
@@ -143,6 +145,12 @@ public final class History {
 
     public synchronized void read(Read read) {
         reads.add(read);
+    }
+
+    /** Whether a POPULATE writes to this table, directly or through views. */
+    boolean isPopulated(String table) {
+        return views.stream()
+                .anyMatch(view -> view.target.equals(table) && (view.populates || isPopulated(view.source)));
     }
 
     /** The ids of all messages and inserted rows, in ascending order. */

@@ -99,8 +99,7 @@ public final class HistoryChecker {
     }
 
     private Optional<Anomaly> shortage(Read read, boolean isFinal, String table, Map<Long, List<Row>> shown) {
-        if (!isFinal && (read.scope() == Read.Scope.TOPIC || read.admitsMissingRows()
-                || history.shardAbsences.stream().anyMatch(away -> away.overlaps(read.startNs(), read.endNs())))) {
+        if (!isFinal && isExcused(read, table)) {
             return Optional.empty();
         }
         List<Long> missing = ids.stream()
@@ -110,6 +109,15 @@ public final class HistoryChecker {
                 .findFirst()
                 .map(id -> anomaly(isFinal ? Anomaly.Kind.LOST_ROW : Anomaly.Kind.SHORT_ANSWER, read, table, id,
                         "lacks the rows " + missing.stream().limit(20).toList() + ", " + missing.size() + " in all"));
+    }
+
+    /** A shard that was removed is no longer part of the cluster, so no query of all shards has its rows until it returns. */
+    private boolean isExcused(Read read, String table) {
+        return read.scope() == Read.Scope.TOPIC || read.admitsStaleness()
+                || (read.admitsUnfilledTable() && history.isPopulated(table))
+                || history.shardAbsences.stream()
+                        .anyMatch(away -> away.call().overlaps(read.startNs(), read.endNs())
+                                && (read.scope() == Read.Scope.ALL_SHARDS || read.shard().equals(away.shard())));
     }
 
     private boolean lacks(Read read, boolean isFinal, String table, long id, int shownCount) {

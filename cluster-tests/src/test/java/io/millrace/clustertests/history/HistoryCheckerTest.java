@@ -187,11 +187,31 @@ final class HistoryCheckerTest {
     void rowsThatWereAwayComeBack() {
         insert(ok(1, 2), 1);
         history.detached("source", _ -> true, at(3), at(5));
-        history.shardWasAway(at(7), at(9));
+        history.shardWasAway("02", at(7), at(9));
         assertThat(meanwhile(all(4, "source", rows(0)))).isEmpty();
         assertThat(meanwhile(all(6, "source", rows(0)))).containsExactly(SHORT_ANSWER);
         assertThat(meanwhile(all(8, "source", rows(0)))).isEmpty();
         assertThat(inTheEnd("source", rows(0))).containsExactly(LOST_ROW);
+    }
+
+    @Test
+    void theAbsenceOfAShardExcusesNeitherOtherShardsNorEarlierDeletions() {
+        List.of("01", "02").forEach(history::addShard);
+        insert(ok(1, 2), 1, 2);
+        history.read(own(3, "n1", "01", rows(0, 1, 2)));
+        history.deleted("source", id -> id == 2, ok(4, 5));
+        history.shardWasAway("02", at(7), at(9));
+        assertThat(meanwhile(own(8, "n1", "01", rows(0)))).containsExactly(SHORT_ANSWER);
+        assertThat(inTheEnd("source", rows(0, 1, 2))).containsExactly(UNEXPECTED_ROW);
+    }
+
+    @Test
+    void theNoticeOfAPopulateExcusesOnlyItsTargets() {
+        String notice = "The answer is incomplete: default.target is still being populated. See system.jobs.";
+        insert(ok(1, 2), 1);
+        var _ = history.addPopulatedView("source", "target", ok(3, 4));
+        assertThat(meanwhile(all(5, "target", rows(1), notice))).isEmpty();
+        assertThat(meanwhile(all(5, "source", rows(0), notice))).containsExactly(SHORT_ANSWER);
     }
 
     @Test

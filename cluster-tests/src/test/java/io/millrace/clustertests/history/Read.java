@@ -38,13 +38,22 @@ public record Read(Scope scope, boolean isStrict, String node, String shard, lon
 
     /** Whether the answer has told its client that it may lack rows. A strict query must fail instead. */
     public boolean admitsMissingRows() {
-        return !isStrict
-                && notices.stream().anyMatch(notice -> notice.startsWith(INCOMPLETE) || notice.startsWith(UNFILLED));
+        return admitsStaleness() || admitsUnfilledTable();
+    }
+
+    /** Whether any of its tables may lack rows. */
+    boolean admitsStaleness() {
+        return !isStrict && notices.stream().anyMatch(notice -> notice.startsWith(INCOMPLETE));
+    }
+
+    /** Whether those of its tables may lack rows that a POPULATE writes to. */
+    boolean admitsUnfilledTable() {
+        return !isStrict && notices.stream().anyMatch(notice -> notice.startsWith(UNFILLED));
     }
 
     /** Whether the answer has told its client that a stale replica may still have rows that another shard has now. */
     boolean admitsMovedRows() {
-        return admitsMissingRows()
+        return admitsStaleness()
                 && notices.stream().anyMatch(notice -> notice.contains("just moved to another shard"));
     }
 

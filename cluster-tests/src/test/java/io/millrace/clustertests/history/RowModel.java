@@ -310,7 +310,8 @@ final class RowModel {
 
     /** A shard that was removed does not run the statement, and a restore brings the rows of its backup back. */
     private boolean mayBeUndone(Call deletion) {
-        return history.shardAbsences.stream().anyMatch(away -> away.latestNs() >= deletion.earliestNs())
+        return history.shardAbsences.stream()
+                .anyMatch(away -> away.call().overlaps(deletion.earliestNs(), deletion.latestNs()))
                 || history.restores.stream().anyMatch(restore -> restore.call().latestNs() >= deletion.earliestNs());
     }
 

@@ -135,7 +135,7 @@ public final class Batch {
                     .stream()
                     .filter(_ -> runs >= RUNS_FOR_ALL_STATEMENTS)
                     .forEach(kind -> missed.add("no statement of the kind " + kind + " has succeeded"));
-        } else if (runs >= RUNS_FOR_ALL_FAULTS && theme == null) {
+        } else if (runs >= RUNS_FOR_ALL_FAULTS && theme == null && size != Plan.Size.VIEWS) { // those worlds have no faults of Kafka
             counts.never().forEach(kind -> missed.add("fault " + kind + " never happened"));
             KnownFailpoints.names()
                     .stream()

@@ -12,24 +12,18 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The names of all failpoints in the modules that are simulated, found in their compiled classes. */
 final class KnownFailpoints {
-    /** Not in the simulation, and why. */
-    private static final Map<String, String> ELSEWHERE = new TreeMap<>();
-
     private KnownFailpoints() {}
 
     static Set<String> names() {
         Set<String> names = namesIn(Stream.of(Failpoints.class, PartStore.class, BlockSink.class)
                 .flatMap(ofModule -> holders(ofModule).stream())
                 .toList());
-        names.removeAll(ELSEWHERE.keySet());
         names.removeIf(name -> name.startsWith("handover.")); // they need real folders; HandoversIT crashes at each
         names.removeIf(name -> name.startsWith("cut.")); // only a BACKUP reaches them
         names.removeIf(name -> name.startsWith("load.")); // only a RESTORE reaches them

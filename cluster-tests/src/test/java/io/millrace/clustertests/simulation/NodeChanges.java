@@ -150,19 +150,23 @@ final class NodeChanges {
             stop(node);
             long fromNs = world.elapsedNs();
             boolean isRemoved = false;
+            boolean mayBeRemoved = false;
             for (int tries = 0; tries < 5 && !isRemoved; tries++) { // the first tries may come before its session has ended
                 client.pause(500, 1_500);
                 isRemoved = client
                         .once(StatementKind.DROP_SHARD_THAT_RETURNS, client.anyNode(),
                                 "SYSTEM DROP REPLICA '" + node + "'")
                         .isOk();
+                mayBeRemoved |= isRemoved || client.lastAnswer().isInDoubt();
             }
             if (isRemoved) {
                 meanwhile.run();
                 client.pause(500, 4_000);
             }
             bringBack(node);
-            tables.history.shardWasAway(fromNs, world.elapsedNs());
+            if (mayBeRemoved) {
+                tables.history.shardWasAway(node.shard(), fromNs, world.elapsedNs());
+            }
         });
     }
 
@@ -179,18 +183,19 @@ final class NodeChanges {
         if (world.nodes().stream().allMatch(node -> node.shard().equals(FIRST_SHARD))) {
             addShard();
         }
-        tables.history.rebalanced(world.elapsedNs(), Call.NEVER);
+        long fromNs = world.elapsedNs();
         var _ = client.once(StatementKind.REBALANCE, client.anyNode(), "SYSTEM START SHARD REBALANCE");
         if (dice.oneIn(3)) {
             client.pause(50, 2_000);
             var _ = client.untilOk(StatementKind.STOP_REBALANCE, "SYSTEM STOP SHARD REBALANCE");
         }
         var _ = awaitRebalance();
+        tables.history.rebalanced(fromNs, world.elapsedNs());
     }
 
     void removeShard() {
         withLastNode(node -> {
-            tables.history.rebalanced(world.elapsedNs(), Call.NEVER);
+            long fromNs = world.elapsedNs();
             var _ = client.untilOk(StatementKind.REBALANCE,
                     "SYSTEM START SHARD REBALANCE REMOVE SHARD '" + node.shard() + "'");
             if (awaitRebalance()) {
@@ -201,6 +206,7 @@ final class NodeChanges {
                         "SYSTEM START SHARD REBALANCE KEEP SHARD '" + node.shard() + "'");
                 var _ = awaitRebalance();
             }
+            tables.history.rebalanced(fromNs, world.elapsedNs());
         });
     }
 

@@ -26,7 +26,7 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
         faults = Set.copyOf(faults);
     }
 
-    /** How much happens in a run. What is found at all is mostly found in small worlds, of which ten cost what an ordinary one does. */
+    /** The kind of a world, and how much happens in it. Ten small worlds cost as much as an ordinary one, and find most of the same bugs. */
     enum Size {
         ORDINARY, SMALL,
         /** Four nodes that run SQL and jobs. */

@@ -1,21 +1,27 @@
 package io.millrace.clustertests.simulation;
 
 import io.millrace.clustertests.history.Call;
+import io.millrace.coordination.oncluster.QueueNumbers;
+import io.millrace.coordination.znode.Znode;
 import io.millrace.values.error.ErrorCode;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 
 /** The mutations and partition commands that operators send to a MergeTree table that they have taken. */
-record RowStatements(World world, StatementClient client, WorldTables tables, Dice dice) {
+record RowStatements(World world, StatementClient client, WorldTables tables, Dice dice,
+        BiConsumer<String, Runnable> startUser) {
 
     void delete(StatementKind kind, WorldTable table) {
         long remainder = dice.between(0, 6);
         long lastId = tables.lastId();
         String condition = " WHERE id % 7 = " + remainder + " AND id <= " + lastId;
-        tables.history.deleted(table.name, id -> id % 7 == remainder && id <= lastId, send(kind, table,
+        send(kind, table,
                 named -> kind == StatementKind.DELETE_FROM ? "DELETE FROM " + named + condition
                         : "ALTER TABLE " + named + " DELETE" + condition + " SETTINGS mutations_sync = "
-                                + dice.between(0, 1)));
+                                + dice.between(0, 1),
+                call -> tables.history.deleted(table.name, id -> id % 7 == remainder && id <= lastId, call));
     }
 
     void truncate(WorldTable table) {
@@ -39,36 +45,65 @@ record RowStatements(World world, StatementClient client, WorldTables tables, Di
     }
 
     private void drop(StatementKind kind, WorldTable table, LongPredicate ids, UnaryOperator<String> statement) {
-        tables.history.dropped(table.name, ids, send(kind, table, statement));
+        send(kind, table, statement, call -> tables.history.dropped(table.name, ids, call));
     }
 
-    /** @param statement gets the table's name, which ON CLUSTER may follow */
-    private Call send(StatementKind kind, WorldTable table, UnaryOperator<String> statement) {
+    /**
+     * @param statement gets the table's name, which ON CLUSTER may follow
+     * @param record gets the call, as soon as the statement can take no further effect
+     */
+    private void send(StatementKind kind, WorldTable table, UnaryOperator<String> statement, Consumer<Call> record) {
         boolean isOnCluster = !dice.oneIn(4);
+        long newestBefore = newestOnCluster();
         Call call = client.once(kind, client.anyNode(),
                 statement.apply(table.name + (isOnCluster ? " ON CLUSTER default" : "")));
-        if (call.hasFailed() || !world.statementWork().hasHadSeveralShards()) {
-            return call;
-        }
+        SqlAnswer answer = client.lastAnswer();
+        long newest = newestOnCluster();
+        boolean mayBeQueued = isOnCluster && newest > newestBefore;
         // A shard that is leaving when it returns refuses a missed REPLACE PARTITION, as system.distributed_ddl_queue then shows.
-        boolean mayBeRefused = kind == StatementKind.REPLACE_PARTITION && !client.lastAnswer().notices().isEmpty();
-        if (isOnCluster && call.isOk() && !mayBeRefused) {
+        boolean mayBeRefused = kind == StatementKind.REPLACE_PARTITION && !answer.notices().isEmpty();
+        if (!call.isOk() && !answer.isInDoubt() && !mayBeQueued) {
+            record.accept(Call.FAILED);
+        } else if (!world.statementWork().hasHadSeveralShards()) {
+            record.accept(call);
+        } else if (!isOnCluster) {
+            record.accept(Call.unknown(call.earliestNs(), call.latestNs())); // It has reached one shard.
+        } else if (call.isOk() && !mayBeRefused) {
             world.counts().succeeded(StatementKind.ON_CLUSTER);
-            return call;
+            record.accept(call);
+        } else if (!call.hasFailed()) {
+            // The shards may run it long after its client has got an error. The operator goes on meanwhile.
+            startUser.accept("queue watch", () -> {
+                while (tables.areNodesChanging || isPending(newest)) {
+                    client.pause(100, 500);
+                }
+                record.accept(Call.unknown(call.earliestNs(), world.elapsedNs()));
+            });
         }
-        // Without ON CLUSTER it has reached one shard. With it, the shards may run it long after its client has got an error.
-        return Call.unknown(call.earliestNs(), isOnCluster ? Call.NEVER : call.latestNs());
+    }
+
+    /** Returns the number of the newest statement in the queue for ON CLUSTER, as ZooKeeper has it. */
+    private long newestOnCluster() {
+        return world.zooKeeper().read(QueueNumbers.COUNTER).map(Znode::version).orElse(0);
+    }
+
+    /** Whether a shard that has a node has yet to finish a statement up to this number. */
+    private boolean isPending(long number) {
+        return world.nodes()
+                .stream()
+                .flatMap(node -> world.zooKeeper().children(QueueNumbers.COUNTER + "/queues/" + node.shard()).stream())
+                .anyMatch(entry -> Long.parseLong(entry.replace("-rest", "")) <= number);
     }
 
     /** It rewrites parts, and changes no value. */
     void update(WorldTable table) {
-        var _ = send(StatementKind.ALTER_UPDATE, table,
-                named -> "ALTER TABLE " + named + " UPDATE n = n WHERE id % 2 = 0");
+        send(StatementKind.ALTER_UPDATE, table,
+                named -> "ALTER TABLE " + named + " UPDATE n = n WHERE id % 2 = 0", _ -> {});
     }
 
     void optimize(WorldTable table) {
-        var _ = send(StatementKind.OPTIMIZE, table,
-                named -> "OPTIMIZE TABLE " + named + (dice.oneIn(2) ? " FINAL" : ""));
+        send(StatementKind.OPTIMIZE, table,
+                named -> "OPTIMIZE TABLE " + named + (dice.oneIn(2) ? " FINAL" : ""), _ -> {});
     }
 
     /** The rows that it names have expired long ago. */

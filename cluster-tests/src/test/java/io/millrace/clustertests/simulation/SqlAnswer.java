@@ -33,6 +33,13 @@ record SqlAnswer(Status status, Optional<ErrorCode> error, List<List<Long>> rows
         return error.filter(List.of(codes)::contains).isPresent();
     }
 
+    /** Whether it has not succeeded, and yet may have taken effect, or may still. */
+    boolean isInDoubt() {
+        return isLost()
+                || hasError(ErrorCode.KEEPER_EXCEPTION, ErrorCode.TIMEOUT_EXCEEDED, ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                        ErrorCode.UNFINISHED, ErrorCode.ABORTED);
+    }
+
     /** Whether the statement was sent, and its node has died or has not found out what became of it. */
     boolean isLost() {
         return status == Status.FAILED && error.isEmpty();

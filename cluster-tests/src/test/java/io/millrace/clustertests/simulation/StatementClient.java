@@ -78,9 +78,9 @@ final class StatementClient {
         if (answer.status() == SqlAnswer.Status.NOT_SENT) {
             return Call.FAILED;
         }
-        if (answer.isLost() || answer.hasError(ErrorCode.KEEPER_EXCEPTION, ErrorCode.TIMEOUT_EXCEEDED,
-                ErrorCode.UNKNOWN_STATUS_OF_INSERT, ErrorCode.UNFINISHED, ErrorCode.ABORTED)) {
+        if (answer.isInDoubt()) {
             world.fibers().delay(lateWriteNs);
+            lastAnswer = answer;
         }
         return Call.unknown(startNs, world.elapsedNs());
     }

@@ -4,6 +4,7 @@ import io.millrace.clustertests.history.Call;
 import io.millrace.clustertests.history.History;
 import io.millrace.clustertests.history.Read;
 import io.millrace.clustertests.history.Row;
+import io.millrace.values.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +104,7 @@ final class StatementLoad {
             Call mistake = client.insert(StatementKind.STRICT_INSERT, first,
                     insertOf(target, token + ", " + STRICT, others));
             history.inserted(table.name, others, first.name(), mistake);
-            if (mistake.hasFailed()) {
+            if (client.lastAnswer().hasError(ErrorCode.SUPPORT_IS_DISABLED)) {
                 world.counts().succeeded(StatementKind.REFUSED_TOKEN);
             }
         }

@@ -48,7 +48,7 @@ final class StatementWork {
         this.tables = new WorldTables(world, client);
         this.load = new StatementLoad(world, client, tables, this::startUser);
         this.definitions = new DefinitionStatements(world, client, tables, dice);
-        this.rows = new RowStatements(world, client, tables, dice);
+        this.rows = new RowStatements(world, client, tables, dice, this::startUser);
         this.kafka = new KafkaStatements(world, client, tables, load, definitions, dice);
         this.nodes = new NodeChanges(world, client, tables);
         this.beginsWithOneShard = dice.oneIn(3);

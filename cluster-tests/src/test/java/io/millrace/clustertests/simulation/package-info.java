@@ -1,5 +1,5 @@
 /**
- * Deterministic simulation: the real code of coordination, replication and consumption in one JVM, several nodes, virtual time,
+ * Deterministic simulation: the real code of coordination, replication, consumption, SQL, jobs and views in one JVM, several nodes, virtual time,
  * one seed. Everything that is a thread, a clock, ZooKeeper, Kafka, the network or a disk comes from here; the code under test
  * does not know. A seed gives the same run again, event by event.
  *
