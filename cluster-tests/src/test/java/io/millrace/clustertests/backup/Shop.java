@@ -5,6 +5,7 @@ import io.millrace.clustertests.oracle.ChangeHistory.Latest;
 import io.millrace.clustertests.oracle.ChangeHistory.Offsets;
 import io.millrace.clustertests.oracle.ChangeProducer;
 import io.millrace.clustertests.process.Setup;
+import io.millrace.clustertests.sql.Answer;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ public final class Shop {
     public static final String NAME = "shop";
     static final int COUNTERS = 200;
     public static final List<String> TABLES = List.of("events", "totals", "latest", "inserted", "counters");
-    private static final String WHOLE = " SETTINGS fallback_to_stale_replicas_for_distributed_queries = 0";
     private static final String MESSAGE = "key, deleted, _partition AS partition, _offset AS offset";
 
     private Shop() {}
@@ -87,6 +87,6 @@ public final class Shop {
     }
 
     static Stream<List<Long>> numbers(SqlClient sql, String query) throws IOException, InterruptedException {
-        return sql.rows(query + WHOLE).stream().map(row -> row.stream().map(Long::valueOf).toList());
+        return sql.rows(query + Answer.WHOLE).stream().map(row -> row.stream().map(Long::valueOf).toList());
     }
 }

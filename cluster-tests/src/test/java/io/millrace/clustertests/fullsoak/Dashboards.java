@@ -146,7 +146,7 @@ final class Dashboards implements AutoCloseable {
                 .map(row -> new Lane(Integer.parseInt(row.get(0)), Long.parseLong(row.get(1)),
                         Long.parseLong(row.get(2)), Long.parseLong(row.get(3))))
                 .toList();
-        Optional<String> wrong = judge(lanes, answer.hasNotice() ? List.of() : clicksFloor);
+        Optional<String> wrong = judge(lanes, answer.mayLackRows() ? List.of() : clicksFloor);
         lanes.forEach(lane -> raise(clicksFloor, lane.number(), lane.endExclusive()));
         return wrong;
     }
@@ -169,7 +169,7 @@ final class Dashboards implements AutoCloseable {
         Answer answer = Team.as(Team.TENANT, node).answer("SELECT lane FROM clicks_all GROUP BY lane" + settings);
         notices.addAll(answer.notices());
         boolean isRight = answer.rows().equals(List.of(List.of("0")))
-                || (answer.hasNotice() && answer.rows().isEmpty());
+                || (answer.mayLackRows() && answer.rows().isEmpty());
         return isRight ? Optional.empty() : Optional.of("the tenant sees the lanes " + answer.rows());
     }
 
@@ -183,7 +183,7 @@ final class Dashboards implements AutoCloseable {
                 .map(row -> new ChangeHistory.Latest(Integer.parseInt(row.getFirst()), Long.parseLong(row.getLast())))
                 .toList();
         Optional<String> wrong = history.judgeLatest(rows,
-                answer.hasNotice() ? Collections.nCopies(ChangeHistory.PARTITIONS, 0L) : changesFloor);
+                answer.mayLackRows() ? Collections.nCopies(ChangeHistory.PARTITIONS, 0L) : changesFloor);
         rows.forEach(row -> raise(changesFloor, row.key() % ChangeHistory.PARTITIONS, row.offset() + 1));
         return wrong;
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -91,7 +92,8 @@ public final class RecordedLoad implements AutoCloseable {
         Member first = members.getFirst();
         first.sql("default").run("CREATE DATABASE " + DATABASE);
         SqlClient sql = first.sql(DATABASE);
-        sql.run("CREATE TABLE queue (id UInt64) ENGINE = Kafka('{broker}', '" + INPUT + "', 'recorded', 'CSV')"
+        sql.run("CREATE TABLE queue (id UInt64) ENGINE = Kafka('{broker}', '" + INPUT + "', 'recorded-"
+                + UUID.randomUUID() + "', 'CSV')"
                 + kafkaSettings);
         sql.run("CREATE TABLE " + OUTPUT + " (id UInt64, n UInt64) ENGINE = Kafka('{broker}', '" + OUTPUT
                 + "', 'unused', 'CSV') SETTINGS kafka_view_delivery = 'exactly_once'");
@@ -181,6 +183,7 @@ public final class RecordedLoad implements AutoCloseable {
             call = Call.ok(startNs, nowNs());
             acknowledgedCount.incrementAndGet();
         } catch (IOException failed) {
+            requireNoBug(failed);
             call = failed instanceof SqlException refused && refused.code() != UNKNOWN_STATUS_OF_INSERT ? Call.FAILED
                     : Call.unknown(startNs, Call.NEVER);
         }
@@ -195,7 +198,13 @@ public final class RecordedLoad implements AutoCloseable {
                     random.nextInt(4) == 0));
             readCount.incrementAndGet();
         } catch (IOException failed) {
-            // A query may fail during a fault. awaitWork() requires that some succeed afterwards.
+            requireNoBug(failed); // A query may fail during a fault. awaitWork() requires that some succeed afterwards.
+        }
+    }
+
+    private static void requireNoBug(IOException failure) {
+        if (failure instanceof SqlException refused && refused.isBug()) {
+            throw new AssertionError(refused);
         }
     }
 
@@ -223,8 +232,14 @@ public final class RecordedLoad implements AutoCloseable {
     public void awaitWork() throws InterruptedException {
         long inserts = acknowledgedCount.get();
         long reads = readCount.get();
-        Await.until("INSERTs and queries succeed", TIMEOUT,
-                () -> acknowledgedCount.get() >= inserts + 10 && readCount.get() >= reads + 10);
+        Await.until("INSERTs and queries succeed", TIMEOUT, () -> {
+            for (Future<?> client : clients) {
+                if (client.state() == Future.State.FAILED) {
+                    throw new AssertionError("a client has ended", client.exceptionNow());
+                }
+            }
+            return acknowledgedCount.get() >= inserts + 10 && readCount.get() >= reads + 10;
+        });
     }
 
     /** Runs a statement that must succeed. */

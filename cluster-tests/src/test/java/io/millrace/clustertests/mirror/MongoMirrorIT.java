@@ -28,14 +28,15 @@ import org.junit.jupiter.api.Timeout;
 /** A mirror of real MongoDB, through a connector with the manual's settings. The data is invented. */
 @Tag("slow")
 final class MongoMirrorIT {
+    private static final String INSTALLER = "mirrors --mongodb";
 
     private static final List<String> COLLECTIONS = List.of("carts", "orders", "users");
 
     @Test
     @Timeout(1_200)
     void collectionsEqualTheirSourcesAlsoAfterANewSnapshot() throws Exception {
-        Path mongod = Programs.require("mongodb/bin/mongod");
-        var _ = Programs.require("plugins/mongodb");
+        Path mongod = Programs.require("debezium/mongodb/bin/mongod", INSTALLER);
+        var _ = Programs.require("debezium/plugins/mongodb", INSTALLER);
         ClusterFixture.run(Cluster.Spec.of("mirrors-mongodb", 1), cluster -> {
             int port = cluster.freePorts().http();
             String address = "mongodb://" + Programs.HOST + ":" + port + "/";
@@ -44,7 +45,7 @@ final class MongoMirrorIT {
                             "--nounixsocket",
                             "--dbpath=" + Files.createDirectory(cluster.directory().resolve("mongodb"))))
                     .start();
-            ConnectWorker connect = new ConnectWorker(cluster, Programs.require("connect-4.3"));
+            ConnectWorker connect = new ConnectWorker(cluster, Programs.require("debezium/connect-4.3", INSTALLER));
             cluster.startAll();
             try (MongoClient client = MongoClients.create(address + "?directConnection=true")) {
                 MongoDatabase admin = client.getDatabase("admin");

@@ -19,7 +19,7 @@ final class JobCellsIT {
     void eachMessageReachesEachTargetOnce() throws Exception {
         SERIES.run(only -> SeriesCell.among(JobCells.all(), only), ShardRig.spec("jobs"), (cluster, cells) -> {
             cluster.startAll();
-            try (ShardRig rig = new ShardRig(cluster, SERIES.seed(), true)) {
+            try (ShardRig rig = new ShardRig(cluster, SERIES.seed())) {
                 rig.awaitNewRows();
                 rig.addShardOfTwoReplicas();
                 Pipelines.routeViews(rig.first().sql());

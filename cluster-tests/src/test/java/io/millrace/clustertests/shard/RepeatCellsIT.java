@@ -21,7 +21,7 @@ final class RepeatCellsIT {
         List<SeriesCell<ShardRig>> all = RepeatCells.all(running::get);
         SERIES.run(only -> SeriesCell.among(all, only), ShardRig.spec("repeats"), (cluster, cells) -> {
             cluster.startAll();
-            try (ShardRig rig = new ShardRig(cluster, SERIES.seed(), false)) {
+            try (ShardRig rig = new ShardRig(cluster, SERIES.seed())) {
                 rig.awaitNewRows();
                 rig.addShardOfTwoReplicas();
                 try (RepeatStream stream = new RepeatStream(cluster.bootstrap(), rig.first().sql(), 600,

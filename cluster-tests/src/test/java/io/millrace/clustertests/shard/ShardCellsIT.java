@@ -24,7 +24,7 @@ final class ShardCellsIT {
         SERIES.run(ShardCells::of, ShardRig.spec("shards"), (cluster, cells) -> {
             OLDER.ifPresent(older -> cluster.nodes().forEach(node -> cluster.with(older, node)));
             cluster.startAll();
-            try (ShardRig rig = new ShardRig(cluster, SERIES.seed(), false)) {
+            try (ShardRig rig = new ShardRig(cluster, SERIES.seed(), OLDER.isPresent())) {
                 if (OLDER.isPresent()) {
                     rig.upgrade();
                 }

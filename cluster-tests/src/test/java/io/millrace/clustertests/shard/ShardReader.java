@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -24,33 +23,32 @@ import java.util.function.Consumer;
  */
 final class ShardReader implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(400);
-    /** LOGICAL_ERROR and STD_EXCEPTION: no fault excuses these. */
-    private static final Set<Integer> BUGS = Set.of(49, 1001);
 
     private final ChangeHistory history;
     private final Consumer<String> violations;
     private final AtomicLong rowCount = new AtomicLong();
     private final Thread thread;
-    private final boolean hasJobs;
     private final ShownRows shown = new ShownRows();
     private final Map<String, Long> answerCounts = new ConcurrentHashMap<>();
-    private volatile boolean hasShards;
+    private volatile boolean hasOlderRelease;
     private volatile List<Node> nodes;
     private volatile String lastError = "none";
 
-    /** @param hasJobs whether REPROCESS runs, after which an answer with a notice may have rows twice */
-    ShardReader(List<Node> nodes, boolean hasJobs, ChangeHistory history, Consumer<String> violations) {
+    ShardReader(List<Node> nodes, boolean hasOlderRelease, ChangeHistory history, Consumer<String> violations) {
         this.nodes = nodes;
-        this.hasJobs = hasJobs;
+        this.hasOlderRelease = hasOlderRelease;
         this.history = history;
         this.violations = violations;
         thread = Thread.ofPlatform().name("reader").start(this::run);
     }
 
-    /** @param areOfShards whether all of them know of several shards */
-    void follow(List<Node> asked, boolean areOfShards) {
-        hasShards = areOfShards;
+    void follow(List<Node> asked) {
         nodes = asked;
+    }
+
+    /** Call it when no node has the older release any more. */
+    void upgraded() {
+        hasOlderRelease = false;
     }
 
     /** How often this node has answered for all tables. */
@@ -90,12 +88,12 @@ final class ShardReader implements AutoCloseable {
     private void tryToRead(Node node, String settings) throws InterruptedException {
         try {
             for (Target target : Pipelines.TARGETS) {
-                read(node, target, shown.floor(node.name(), target.name(), hasShards), settings);
+                read(node, target, shown.floor(node.name(), target.name(), hasOlderRelease), settings);
             }
             answerCounts.merge(node.name(), 1L, Long::sum);
         } catch (IOException failed) {
             lastError = node + ": " + failed;
-            if (failed instanceof SqlException refused && BUGS.contains(refused.code())) {
+            if (failed instanceof SqlException refused && refused.isBug()) {
                 violations.accept(lastError);
             }
         }
@@ -117,10 +115,7 @@ final class ShardReader implements AutoCloseable {
                                 + " count(), uniqExact(offset), max(offset + 1), sum(key) FROM " + target.whole()
                                 + " GROUP BY partition")
                         + settings);
-        boolean mayLackRows = answer.hasNotice() && settings.isEmpty();
-        if (mayLackRows && hasJobs) {
-            return;
-        }
+        boolean mayLackRows = answer.mayLackRows() && settings.isEmpty();
         List<Long> owed = mayLackRows ? ShownRows.NO_FLOOR : floor;
         Optional<String> wrong = target.isKeyed() ? judgeLatest(answer, owed)
                 : judgeRows(node, target, answer, mayLackRows ? List.of() : offsets(answer, 1), owed);

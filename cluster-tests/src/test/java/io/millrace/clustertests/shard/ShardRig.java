@@ -46,18 +46,20 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     private final ShardReader reader;
     private int firedCount;
 
-    /**
-     * @param cluster of {@link #spec}; it runs
-     * @param hasJobs whether the cells run jobs
-     */
-    ShardRig(Cluster cluster, long seed, boolean hasJobs) throws Exception {
+    /** @param cluster of {@link #spec}; it runs */
+    ShardRig(Cluster cluster, long seed) throws Exception {
+        this(cluster, seed, false);
+    }
+
+    /** @param isOlderRelease whether the nodes have that until {@link #upgrade} */
+    ShardRig(Cluster cluster, long seed, boolean isOlderRelease) throws Exception {
         this.cluster = cluster;
         shards.put("01", cluster.nodes());
         Topics.create(cluster.bootstrap(), ChangeProducer.TOPIC, ChangeHistory.PARTITIONS);
         Pipelines.create(first().sql(), cluster.setup());
         Pipelines.distribute(first().sql());
         producer = new ChangeProducer(cluster, history, seed, violations::add);
-        reader = new ShardReader(cluster.nodes(), hasJobs, history, violations::add);
+        reader = new ShardReader(cluster.nodes(), isOlderRelease, history, violations::add);
     }
 
     static Cluster.Spec spec(String name) {
@@ -102,7 +104,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
             shards.put(name, Stream.concat(shard(name).stream(), Stream.of(spare)).toList());
         }
         awaitShards(shards.size());
-        reader.follow(nodes(), true);
+        reader.follow(nodes());
     }
 
     /** Waits until every topic partition has brought rows that it had not before. */
@@ -136,8 +138,9 @@ final class ShardRig implements SeriesRig, AutoCloseable {
             Node node = cluster.with(Distribution.find(), old);
             node.process().start();
             node.awaitReady(Cluster.START_TIMEOUT);
-            reader.follow(cluster.nodes(), false);
+            reader.follow(cluster.nodes());
         }
+        reader.upgraded();
         shards.put("01", cluster.nodes());
     }
 

@@ -25,11 +25,11 @@ final class ShownRows {
     }
 
     /**
-     * The floor of an answer without a notice. A query of several shards sees all that was committed before it began. On one shard it
-     * reads the node's own replica, which may lag, but keeps what it has shown.
+     * The floor of an answer without a notice. A query of a Distributed table sees all that was committed before it began. In
+     * release 0.4, a cluster's only shard reads the node's own replica, which may lag, but keeps what it has shown.
      */
-    synchronized List<Long> floor(String node, String table, boolean hasShards) {
-        return List.copyOf(hasShards ? committed : gapless.getOrDefault(node + " " + table, NO_FLOOR));
+    synchronized List<Long> floor(String node, String table, boolean hasOlderRelease) {
+        return List.copyOf(hasOlderRelease ? gapless.getOrDefault(node + " " + table, NO_FLOOR) : committed);
     }
 
     synchronized void add(String node, String table, List<Offsets> answer) {

@@ -1,5 +1,7 @@
 package io.millrace.clustertests.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.clustertests.cell.Bounds;
 import io.millrace.clustertests.cell.Calm;
 import io.millrace.clustertests.cell.Mix;
@@ -37,6 +39,8 @@ class SoakIT {
     private static final int CALM_MINUTES = Integer.getInteger("soak.calm", 4);
     private static final String ONLY = System.getProperty("soak.only", "");
     private static final int FLUSH_MS = 1_500;
+    /** The weather may make a cell miss its deadline, but not many. */
+    private static final int FIRED_PER_MISS = 4;
     private static final int SESSION_MS = 5_000;
     private static final int GROUP_SESSION_MS = 6_000;
     private static final int PICTURE_MS = 10_000;
@@ -77,6 +81,10 @@ class SoakIT {
             rig.start(FLUSH_MS);
             try (Picture picture = new Picture(rig, PICTURE_MS)) {
                 phases(rig, picture, random, System.nanoTime() + time.toNanos());
+                assertThat(misses.values().stream().mapToInt(Integer::intValue).sum())
+                        .as("missed deadlines: %s", misses)
+                        .isLessThanOrEqualTo(
+                                fired.values().stream().mapToInt(Integer::intValue).sum() / FIRED_PER_MISS);
                 cluster.requirePool();
                 String bounds = Bounds.check(rig);
                 isSuccess = true;

@@ -12,7 +12,8 @@ public record Answer(List<List<String>> rows, List<String> notices) {
         notices = List.copyOf(notices);
     }
 
-    public boolean hasNotice() {
-        return !notices.isEmpty();
+    /** No other notice excuses missing rows. */
+    public boolean mayLackRows() {
+        return notices.stream().anyMatch(notice -> notice.startsWith("The answer may be incomplete"));
     }
 }

@@ -24,4 +24,9 @@ public final class SqlException extends IOException {
     public int code() {
         return code;
     }
+
+    /** Whether it is LOGICAL_ERROR or STD_EXCEPTION, which no fault excuses. */
+    public boolean isBug() {
+        return code() == 49 || code() == 1001;
+    }
 }
