@@ -94,8 +94,13 @@ public final class S3Proxy implements AutoCloseable {
 
     /** @param serverPort of S3 on this machine */
     public S3Proxy(int serverPort) throws IOException {
+        this(serverPort, InetAddress.getLoopbackAddress());
+    }
+
+    /** @param address of this machine, at which the proxy listens */
+    public S3Proxy(int serverPort, InetAddress address) throws IOException {
         this.serverPort = serverPort;
-        socket = new ServerSocket(0, 256, InetAddress.getLoopbackAddress());
+        socket = new ServerSocket(0, 256, address);
         Thread.ofVirtual().name("s3-proxy").start(this::accept);
     }
 

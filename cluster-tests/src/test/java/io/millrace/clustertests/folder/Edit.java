@@ -1,6 +1,6 @@
 package io.millrace.clustertests.folder;
 
-/** The kinds of edit that {@link RandomEditsIT} makes. Most go back when they are made again. */
+/** The kinds of edit that {@link EditedFolder} gets. Most go back when they are made again. */
 enum Edit {
     ADD_FIELD, DROP_FIELD, RENAME_COLUMN, RENAME_FIELD, COLUMN_TYPE, COLUMN_COMMENT, CODEC, COMPUTED_COLUMN,
     COLUMN_ORDER,

@@ -2,7 +2,7 @@ package io.millrace.clustertests.folder;
 
 import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.Cluster;
-import io.millrace.clustertests.process.Node;
+import io.millrace.clustertests.sql.SqlClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,22 +17,21 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** Sends numbered messages and inserts numbered rows until it is closed. A failed insert is repeated with its token, so each counts once. */
 final class SteadyLoad implements AutoCloseable {
     private static final int MESSAGES_PER_TURN = 5;
-    private static final Duration PAUSE = Duration.ofMillis(150);
 
     private final KafkaProducer<String, String> producer;
-    private final List<Node> nodes;
-    private final String database;
+    private final List<SqlClient> nodes;
+    private final Duration pause;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private List<Future<?>> running = List.of();
     private volatile boolean isWanted;
     private volatile long messageCount;
     private volatile long insertCount;
 
-    SteadyLoad(String bootstrap, List<Node> nodes, String database) {
+    SteadyLoad(String bootstrap, List<SqlClient> nodes, Duration pause) {
         this.producer = new KafkaProducer<>(Map.<String, Object> of("bootstrap.servers", bootstrap),
                 new StringSerializer(), new StringSerializer());
         this.nodes = nodes;
-        this.database = database;
+        this.pause = pause;
     }
 
     void start() {
@@ -41,9 +40,10 @@ final class SteadyLoad implements AutoCloseable {
     }
 
     private Void produce() throws InterruptedException, ExecutionException {
-        for (long next = messageCount; isWanted; Thread.sleep(PAUSE)) {
+        for (long next = messageCount; isWanted; Thread.sleep(pause)) {
             for (int i = 0; i < MESSAGES_PER_TURN; i++, next++) {
-                producer.send(new ProducerRecord<>("events", Long.toString(next), EditedSchema.message(next))).get();
+                producer.send(new ProducerRecord<>(EditedFolder.TOPIC, Long.toString(next), EditedSchema.message(next)))
+                        .get();
             }
             messageCount = next;
         }
@@ -51,10 +51,10 @@ final class SteadyLoad implements AutoCloseable {
     }
 
     private Void insert() throws InterruptedException {
-        for (long next = insertCount; isWanted; Thread.sleep(PAUSE)) {
+        for (long next = insertCount; isWanted; Thread.sleep(pause)) {
             long row = next++;
             Await.until("row " + row + " is inserted", Cluster.START_TIMEOUT, () -> {
-                nodes.get((int) (row % nodes.size())).sql(database).run(EditedSchema.insert(row));
+                nodes.get((int) (row % nodes.size())).run(EditedSchema.insert(row));
                 return true;
             });
             insertCount = next;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
@@ -185,9 +186,11 @@ enum HostFault {
 
     /** The topic for the INSERTs has a partition on each broker, and the one of the node's own host is killed. */
     private static Outage setBack(HostSite site, Host host) throws Exception {
-        site.admin().createTopics(List.of(new NewTopic("written", Host.COUNT, (short) Host.COUNT))).all().get();
+        String topic = "written-" + UUID.randomUUID();
+        site.admin().createTopics(List.of(new NewTopic(topic, Host.COUNT, (short) Host.COUNT))).all().get();
         host.sql()
-                .run("CREATE TABLE written (n UInt64, _key String) ENGINE = Kafka('{broker}', 'written', 'unused', 'CSV')");
+                .run("CREATE TABLE written (n UInt64, _key String) ENGINE = Kafka('{broker}', '" + topic
+                        + "', 'unused', 'CSV')");
         String insert = "INSERT INTO written SELECT number, toString(number) FROM numbers(100)";
         setClock(host, Duration.ofMinutes(30)); // Brokers refuse messages that are more than an hour ahead.
         host.sql().run(insert);

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param victims    the hosts whose nodes need not go on
  * @param isTurnedAway whether the victims must answer 503 at {@code /ready}
- * @param warning    what {@code system.warnings} must say on each healthy node; empty for nothing
+ * @param warning    what {@code system.warnings} must say on each healthy node; empty if that is not checked
  * @param check      what else must hold once the healthy nodes go on
  */
 record Outage(List<Host> victims, boolean isTurnedAway, String warning, Step check, Step end) {

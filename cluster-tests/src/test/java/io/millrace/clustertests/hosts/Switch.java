@@ -33,12 +33,17 @@ final class Switch implements AutoCloseable {
         String device = "millrace" + number;
         var _ = Commands.run("sh", "-ec",
                 "ip link add $1 type veth peer name test netns $2; ip address add $3/24 dev $1; ip link set $1 up",
-                "sh", device, Long.toString(namespace.pid()), address(1));
+                "sh", device, Long.toString(namespace.pid()), testAddress());
         namespace.run("ip link set test master lan up");
     }
 
     String address(int last) {
         return subnet + last;
+    }
+
+    /** Returns the address of the test's own end of the bridge. */
+    String testAddress() {
+        return address(1);
     }
 
     /** Gives a host the device {@code eth0}, whose other end is the port of this name. */

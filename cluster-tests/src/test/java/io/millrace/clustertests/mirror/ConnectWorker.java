@@ -3,7 +3,7 @@ package io.millrace.clustertests.mirror;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
-import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Testbed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,7 +26,7 @@ final class ConnectWorker {
         JSON_WITH_SCHEMAS, AVRO, JSON_WITHOUT_SCHEMAS, FLAT
     }
 
-    private final Cluster cluster;
+    private final Testbed testbed;
     private final ChildProcess process;
     private final String url;
     private final int registryPort;
@@ -34,16 +34,16 @@ final class ConnectWorker {
     private final Map<String, Map<String, String>> connectors = new LinkedHashMap<>();
 
     /** It is started, and may not answer yet. */
-    ConnectWorker(Cluster cluster) throws IOException {
-        this(cluster, Programs.require("connect"));
+    ConnectWorker(Testbed testbed) throws IOException {
+        this(testbed, Programs.require("connect"));
     }
 
     /** @param libraries the directory of a release of Kafka Connect */
-    ConnectWorker(Cluster cluster, Path libraries) throws IOException {
-        this.cluster = cluster;
-        url = "http://" + Programs.HOST + ":" + cluster.freePorts().http();
-        registryPort = cluster.freePorts().http();
-        Path properties = Files.writeString(cluster.directory().resolve("connect.properties"), """
+    ConnectWorker(Testbed testbed, Path libraries) throws IOException {
+        this.testbed = testbed;
+        url = "http://" + Programs.HOST + ":" + testbed.freePort();
+        registryPort = testbed.freePort();
+        Path properties = Files.writeString(testbed.directory().resolve("connect.properties"), """
                 bootstrap.servers=%s
                 listeners=%s
                 plugin.path=%s
@@ -51,9 +51,9 @@ final class ConnectWorker {
                 offset.flush.interval.ms=5000
                 key.converter=org.apache.kafka.connect.json.JsonConverter
                 value.converter=org.apache.kafka.connect.json.JsonConverter
-                """.formatted(cluster.bootstrap(), url, Programs.require("plugins"),
-                cluster.directory().resolve("connect.offsets")));
-        process = cluster.program("connect", Programs.java(768, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp",
+                """.formatted(testbed.bootstrap(), url, Programs.require("plugins"),
+                testbed.directory().resolve("connect.offsets")));
+        process = testbed.program("connect", Programs.java(768, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp",
                 libraries + "/*", "org.apache.kafka.connect.cli.ConnectStandalone",
                 properties.toString()));
         process.start();
@@ -61,7 +61,7 @@ final class ConnectWorker {
 
     void startRegistry() throws IOException {
         try (Stream<Path> files = Files.list(Programs.require("registry"))) {
-            cluster.program("registry", Programs.java(256, "-Dquarkus.http.host=" + Programs.HOST,
+            testbed.program("registry", Programs.java(256, "-Dquarkus.http.host=" + Programs.HOST,
                     "-Dquarkus.http.port=" + registryPort,
                     "-jar",
                     files.map(Path::toString).filter(name -> name.endsWith("-runner.jar")).findFirst().orElseThrow()))

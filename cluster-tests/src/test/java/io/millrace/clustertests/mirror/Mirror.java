@@ -3,7 +3,7 @@ package io.millrace.clustertests.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.clustertests.process.Await;
-import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Testbed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,11 +19,12 @@ record Mirror(MirrorComparison comparison, Predicate<String> isCompared) {
     static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("mirrors.timeoutSeconds", 300));
 
     /** With the manual's command. */
-    static void create(Cluster cluster, String topics, String... options) throws IOException, InterruptedException {
-        assertThat(cluster.run(Programs.TIMEOUT,
-                Stream.concat(Stream.of("pipe", cluster.bootstrap(), topics, "--create", "--wait", "0",
-                        "--port", Integer.toString(cluster.nodes().getFirst().ports().http())), Stream.of(options))
-                        .toArray(String[]::new)))
+    static void create(Testbed testbed, String topics, String... options) throws IOException, InterruptedException {
+        assertThat(testbed.run(Programs.TIMEOUT,
+                testbed.atNode(0,
+                        Stream.concat(Stream.of("pipe", testbed.bootstrap(), topics, "--create", "--wait", "0"),
+                                Stream.of(options))
+                                .toArray(String[]::new))))
                 .contains("Created");
     }
 

@@ -11,8 +11,6 @@ import io.millrace.clustertests.process.TwoShards;
 import io.millrace.clustertests.report.Report;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,26 +29,6 @@ final class MirrorViewsIT {
     private static final String DATABASE = "bank";
     private static final int FAULT_COUNT = 3;
     private static final int ROUNDS_BETWEEN_FAULTS = 6;
-    /** An average is a float in Millrace, and a decimal in PostgreSQL. All other numbers here have fewer digits. */
-    private static final MathContext COMPARED_DIGITS = new MathContext(12);
-
-    /** Both databases run the same text. In PostgreSQL it is a plain view. */
-    private record View(String name, String query) {}
-
-    private static final List<View> VIEWS = List.of(new View("by_branch", """
-            SELECT b.bid AS branch, count(*) AS accounts, sum(a.abalance) AS total, avg(a.abalance) AS mean, min(a.abalance) AS lowest,
-                max(a.abalance) AS highest, max(b.bbalance) AS branch_balance
-            FROM pgbench_accounts AS a JOIN pgbench_branches AS b ON b.bid = a.bid GROUP BY b.bid"""),
-            new View("wide", """
-                    SELECT a.aid AS account, a.bid AS branch, a.abalance AS balance, coalesce(b.bbalance, 0) AS branch_balance
-                    FROM pgbench_accounts AS a LEFT JOIN pgbench_branches AS b ON b.bid = a.bid"""),
-            new View("by_teller", """
-                    SELECT tid AS teller, bid AS branch, count(*) AS payments, sum(delta) AS total, max(delta) AS largest
-                    FROM pgbench_history GROUP BY tid, bid"""),
-            new View("overdrawn", """
-                    SELECT branch, count(*) AS accounts, sum(balance) AS debt, min(balance) AS deepest
-                    FROM wide WHERE balance < 0 GROUP BY branch"""));
-
     /**
      * By view, the values of {@code rounds_changed_rows} that were seen. The nodes do not count rounds. But each value stands for another
      * round that has changed rows, so their number is a lower bound.
@@ -85,12 +62,8 @@ final class MirrorViewsIT {
         Mirror mirror = new Mirror(new MirrorComparison(source, nodes.getFirst().sql(), DATABASE, true),
                 table -> table.startsWith("pgbench_"));
         mirror.awaitEqual("after the snapshot", Map.of());
-        for (View view : VIEWS) {
-            source.run("CREATE VIEW " + view.name() + " AS " + view.query());
-            var _ = sql.run("CREATE MATERIALIZED VIEW " + view.name() + " REFRESH EVERY 1 SECOND INCREMENTAL AS "
-                    + view.query());
-        }
-        var _ = awaitEqualViews(source, nodes, "after the snapshot");
+        PgbenchViews.create(source, sql, 1);
+        var _ = PgbenchViews.awaitEqual(source, cluster.clients(DATABASE), "after the snapshot");
 
         pgbench.start();
         awaitRounds(sql, "before the faults");
@@ -104,7 +77,7 @@ final class MirrorViewsIT {
         pgbench.stop();
 
         mirror.awaitEqual("at rest", Map.of());
-        long rowCount = awaitEqualViews(source, nodes, "at rest");
+        long rowCount = PgbenchViews.awaitEqual(source, cluster.clients(DATABASE), "at rest");
         for (List<String> row : sql.rows("SELECT view, full_computations, full_computation_reasons, exception"
                 + " FROM system.view_refreshes")) {
             int roundCount = roundCount(row.getFirst());
@@ -123,8 +96,7 @@ final class MirrorViewsIT {
 
     /** Waits until each view has changed in some more rounds, so that the next fault meets views at work. */
     private void awaitRounds(SqlClient sql, String when) throws InterruptedException {
-        Map<String, Integer> before = VIEWS.stream()
-                .collect(Collectors.toMap(View::name, view -> roundCount(view.name())));
+        Map<String, Integer> before = PgbenchViews.names().collect(Collectors.toMap(view -> view, this::roundCount));
         Await.nothingWrong("the views follow " + when, Mirror.TIMEOUT, () -> {
             List<List<String>> rows = sql.rows("SELECT view, rounds_changed_rows, delay_ms, exception"
                     + " FROM system.view_refreshes WHERE rounds_changed_rows > 0");
@@ -139,44 +111,5 @@ final class MirrorViewsIT {
 
     private int roundCount(String view) {
         return seenRounds.getOrDefault(view, Set.of()).size();
-    }
-
-    /** It asks for no round, so the views must catch up by their schedule. Returns the number of rows that were compared. */
-    private static long awaitEqualViews(PostgreSql source, List<Node> nodes, String when)
-            throws IOException, InterruptedException {
-        long rowCount = 0;
-        for (View view : VIEWS) {
-            String query = "SELECT * FROM " + view.name();
-            List<String> expected = canonical(source.ask(query));
-            assertThat(expected).as("PostgreSQL's rows of %s", view.name()).isNotEmpty();
-            for (Node node : nodes) {
-                Await.nothingWrong(view.name() + " on " + node + " equals PostgreSQL's answer " + when,
-                        Mirror.TIMEOUT, () -> difference(expected, canonical(node.sql(DATABASE).run(query))));
-                rowCount += expected.size();
-            }
-        }
-        System.out.println(rowCount + " rows are equal " + when);
-        return rowCount;
-    }
-
-    private static Optional<String> difference(List<String> expected, List<String> found) {
-        return found.equals(expected) ? Optional.empty()
-                : Optional.of(found.size() + " rows for " + expected.size() + "; lacking " + someOnlyIn(expected, found)
-                        + ", surplus " + someOnlyIn(found, expected));
-    }
-
-    private static List<String> someOnlyIn(List<String> rows, List<String> others) {
-        Set<String> known = new HashSet<>(others);
-        return rows.stream().filter(row -> !known.contains(row)).limit(3).toList();
-    }
-
-    /** Sorts lines of numbers that are separated by tabs, and spells each number in one way. */
-    private static List<String> canonical(String lines) {
-        return lines.lines()
-                .map(line -> Stream.of(line.split("\t", -1))
-                        .map(number -> new BigDecimal(number, COMPARED_DIGITS).stripTrailingZeros().toPlainString())
-                        .collect(Collectors.joining(" ")))
-                .sorted()
-                .toList();
     }
 }

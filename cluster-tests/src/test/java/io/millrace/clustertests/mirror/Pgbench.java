@@ -3,7 +3,7 @@ package io.millrace.clustertests.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.clustertests.process.ChildProcess;
-import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,15 +46,21 @@ final class Pgbench {
     private final ChildProcess process;
 
     /** Creates the tables. Each gets rows, since a mirror has no table before the first message. */
-    Pgbench(Cluster cluster, PostgreSql database, long seed) throws IOException, InterruptedException {
-        Path payment = Files.writeString(cluster.directory().resolve("payment.sql"), PAYMENT);
-        Path turnover = Files.writeString(cluster.directory().resolve("turnover.sql"), TURNOVER);
+    Pgbench(Testbed testbed, PostgreSql database, long seed) throws IOException, InterruptedException {
+        this(testbed, database, seed, 50);
+    }
+
+    Pgbench(Testbed testbed, PostgreSql database, long seed, int transactionsPerSecond)
+            throws IOException, InterruptedException {
+        Path payment = Files.writeString(testbed.directory().resolve("payment.sql"), PAYMENT);
+        Path turnover = Files.writeString(testbed.directory().resolve("turnover.sql"), TURNOVER);
         var _ = Programs.run(database.pgbench("--initialize", "--quiet"), "");
         database.run(RESIZE);
         var _ = Programs.run(database.pgbench("--no-vacuum", "--file=" + payment, "--transactions=200",
                 "--random-seed=" + seed), "");
-        process = cluster.program("pgbench", database.pgbench("--no-vacuum", "--file=" + payment + "@9",
-                "--file=" + turnover + "@1", "--client=2", "--rate=50", "--time=86400", "--random-seed=" + (seed + 1)));
+        process = testbed.program("pgbench", database.pgbench("--no-vacuum", "--file=" + payment + "@9",
+                "--file=" + turnover + "@1", "--client=2", "--rate=" + transactionsPerSecond, "--time=86400",
+                "--random-seed=" + (seed + 1)));
     }
 
     /** It runs until {@link #stop}. */

@@ -1,7 +1,7 @@
 package io.millrace.clustertests.mirror;
 
 import io.millrace.clustertests.process.Await;
-import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,20 +10,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A PostgreSQL server with its default settings, apart from logical decoding and syncing. */
 final class PostgreSql implements SourceDatabase {
     private final Path bin = Programs.require("postgresql/bin");
+    private final String address;
     private final int port;
     private final Path data;
 
-    PostgreSql(Cluster cluster) throws IOException, InterruptedException {
-        port = cluster.freePorts().http();
-        data = cluster.directory().resolve("postgresql");
+    PostgreSql(Testbed testbed) throws IOException, InterruptedException {
+        address = testbed.address();
+        port = testbed.freePort();
+        data = testbed.directory().resolve("postgresql");
         var _ = Programs.run(unprivileged("initdb", "--auth=trust", "--username=postgres", "--encoding=UTF8",
                 "--locale=C", "--no-sync", data.toString()), "");
-        cluster.program("postgresql",
-                unprivileged("postgres", "-D", data.toString(), "-p", Integer.toString(port), "-h", Programs.HOST, "-k",
+        testbed.program("postgresql",
+                unprivileged("postgres", "-D", data.toString(), "-p", Integer.toString(port), "-h",
+                        Stream.of(Programs.HOST, address).distinct().collect(Collectors.joining(",")), "-k",
                         "",
                         "-c", "wal_level=logical", "-c", "fsync=off", "-c", "timezone=UTC", "-c", "lc_monetary=C"))
                 .start();
@@ -124,7 +128,7 @@ final class PostgreSql implements SourceDatabase {
         Path rules = data.resolve("pg_hba.conf");
         Files.writeString(rules, "host all reader all scram-sha-256\n" + Files.readString(rules));
         run("SELECT pg_reload_conf()");
-        return "host = '" + Programs.HOST + "', port = " + port
+        return "host = '" + address + "', port = " + port
                 + ", database = 'postgres', user = 'reader', password = '" + PASSWORD + "'";
     }
 

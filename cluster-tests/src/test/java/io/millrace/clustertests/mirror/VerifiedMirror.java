@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.clustertests.process.Await;
-import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Testbed;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.util.Collection;
@@ -15,21 +15,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A mirrored database that has a connection to its source, set up as the manual says. Its name is that of its connector. */
 record VerifiedMirror(String name, SourceDatabase source, SqlClient sql) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** The connector gets the settings that {@code pipe} has printed, and these. */
-    static VerifiedMirror create(String name, SourceDatabase source, Cluster cluster, ConnectWorker connect,
-            Map<String, String> more)
+    /** @param more settings of the connector, beside those that {@code pipe} has printed */
+    static VerifiedMirror create(String name, SourceDatabase source, Testbed testbed, ConnectWorker connect,
+            Map<String, String> more, String... pipeOptions)
             throws IOException, InterruptedException {
-        SqlClient sql = cluster.nodes().getFirst().sql().within(Mirror.TIMEOUT);
+        SqlClient sql = testbed.clients("default").getFirst().within(Mirror.TIMEOUT);
         var _ = sql.run("CREATE NAMED COLLECTION login AS " + source.readOnlyLogin());
         String topics = name + "." + source.schema() + ".*";
-        String script = cluster.run(Programs.TIMEOUT, "pipe", cluster.bootstrap(), topics, "--source", "login",
-                "--port", Integer.toString(cluster.nodes().getFirst().ports().http()));
+        String script = testbed.run(Programs.TIMEOUT,
+                testbed.atNode(0, "pipe", testbed.bootstrap(), topics, "--source", "login"));
         assertThat(script).doesNotContain(SourceDatabase.PASSWORD);
         Map<String, String> settings = new TreeMap<>(more);
         JSON.readTree(script.lines()
@@ -38,7 +39,8 @@ record VerifiedMirror(String name, SourceDatabase source, SqlClient sql) {
                 .collect(Collectors.joining()))
                 .forEachEntry((key, value) -> settings.put(key, value.asText()));
         connect.start(name, source, ConnectWorker.Encoding.JSON_WITH_SCHEMAS, settings);
-        Mirror.create(cluster, topics, "--source", "login");
+        Mirror.create(testbed, topics,
+                Stream.concat(Stream.of("--source", "login"), Stream.of(pipeOptions)).toArray(String[]::new));
         return new VerifiedMirror(name, source, sql);
     }
 

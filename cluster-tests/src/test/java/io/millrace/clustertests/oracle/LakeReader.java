@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** Reads Iceberg tables in S3 with pyiceberg, which finds the version by its hint. Without pyiceberg, the test is skipped. For one thread. */
@@ -30,9 +31,21 @@ public final class LakeReader {
     public TableComparison compare(SeaweedFs s3, String folder, TableComparison.Columns columns,
             ProducerRecordBook registry)
             throws IOException, InterruptedException {
+        read(s3, folder, String.join(",", columns.partition(), columns.offset(), columns.sequence(), columns.body()));
+        try (InputStream in = Files.newInputStream(rows)) {
+            return TableComparison.of(in, true, registry);
+        }
+    }
+
+    /** Returns a line for each row of the table in this folder, with tabs between the values of the columns. */
+    public List<String> lines(SeaweedFs s3, String folder, String columns) throws IOException, InterruptedException {
+        read(s3, folder, columns);
+        return Files.readAllLines(rows);
+    }
+
+    private void read(SeaweedFs s3, String folder, String columns) throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder(python.toString(), "src/test/python/print_lake.py",
-                "s3://" + SeaweedFs.BUCKET + "/" + folder,
-                String.join(",", columns.partition(), columns.offset(), columns.sequence(), columns.body()),
+                "s3://" + SeaweedFs.BUCKET + "/" + folder, columns,
                 "s3.endpoint=http://127.0.0.1:" + s3.port(), "s3.region=us-east-1", "s3.access-key-id=" + SeaweedFs.KEY,
                 "s3.secret-access-key=" + SeaweedFs.SECRET);
         command.environment().putAll(Map.of("AWS_EC2_METADATA_DISABLED", "true", "NO_PROXY", "127.0.0.1"));
@@ -43,9 +56,6 @@ public final class LakeReader {
             }
         } finally {
             reader.destroyForcibly();
-        }
-        try (InputStream in = Files.newInputStream(rows)) {
-            return TableComparison.of(in, true, registry);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.clustertests.fault.NodeNetwork;
 import io.millrace.clustertests.sql.Login;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.apache.zookeeper.ZooKeeper;
 /**
  * ZooKeeper, a Kafka broker and nodes, each in its own process. Driven by one thread; {@link #abandon} may come from a shutdown hook.
  */
-public final class Cluster {
+public final class Cluster implements Testbed {
     static final String HOST = "127.0.0.1";
     public static final Duration START_TIMEOUT = Duration.ofMinutes(4);
     private static final Path SETSID = Path.of("/usr/bin/setsid");
@@ -331,22 +332,11 @@ public final class Cluster {
         }, () -> "the end of its log:\n" + process.tail(30));
     }
 
-    /** Runs a command of the start script to its end and returns what it printed. */
-    public String run(Duration timeout, String... arguments) throws IOException, InterruptedException {
-        ChildProcess tool = tool(arguments);
-        tool.start();
-        int status = tool.awaitExit(timeout);
-        if (status != 0) {
-            throw new AssertionError("millrace " + String.join(" ", arguments) + " ended with status " + status + ":\n"
-                    + tool.tail(30));
-        }
-        return Files.readString(tool.output(), StandardCharsets.UTF_8);
-    }
-
     /**
-     * A command of the start script, not started; ended with the cluster if it runs. It gets a session of its own, because Linux shares
-     * the CPU between sessions. As one thread among those of all nodes, it can miss the 10 s that a node allows for a TLS handshake.
+     * The command gets a session of its own, because Linux shares the CPU between sessions. As one thread among those of all nodes, it can
+     * miss the 10 s that a node allows for a TLS handshake.
      */
+    @Override
     public ChildProcess tool(String... arguments) {
         List<String> command = new ArrayList<>();
         if (Files.isExecutable(SETSID)) {
@@ -367,19 +357,36 @@ public final class Cluster {
         return command;
     }
 
-    /** Any other program, not started; ended with the cluster if it runs. */
+    @Override
     public ChildProcess program(String name, List<String> command) {
         ChildProcess program = new ChildProcess(name, command, output(name));
         tools.add(program);
         return program;
     }
 
+    @Override
     public String bootstrap() {
         return HOST + ":" + brokerPort;
     }
 
+    @Override
     public Path directory() {
         return directory;
+    }
+
+    @Override
+    public String address() {
+        return HOST;
+    }
+
+    @Override
+    public int freePort() {
+        return ports.next();
+    }
+
+    @Override
+    public List<URI> nodeAddresses() {
+        return nodes.stream().map(Node::http).toList();
     }
 
     /** The only server, or the first. */

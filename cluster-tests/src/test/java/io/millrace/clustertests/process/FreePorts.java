@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * Finds ports to listen on, below the ranges from which operating systems and other tests take theirs, so that a process that ends and
  * comes back finds its port still free. Test processes that run at the same time have a block of ports each. Owned by one thread.
  */
-final class FreePorts {
+public final class FreePorts {
     private static final int FIRST = 2_304;
     private static final int END = 7_936;
     private static final int BLOCK_SIZE = 256;
@@ -22,7 +22,7 @@ final class FreePorts {
 
     private final Set<Integer> given = new HashSet<>();
 
-    int next() {
+    public int next() {
         int first = CLAIM.getLocalPort();
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(first + 1, first + BLOCK_SIZE);
