@@ -87,6 +87,7 @@ import io.millrace.database.table.definition.MergeServices;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.AwayShards;
 import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.engine.TableEngines;
 import io.millrace.database.table.insert.InsertCopies;
@@ -286,7 +287,8 @@ final class SqlProcess implements AutoCloseable {
         return new LogMaintenance(process.replicas(), node, new Leases(node.znodes(), node.ephemerals()),
                 tables.services().storage().macros().shard(), limits, position::hasCaughtUp, () -> {
                     refreshes.ifPresent(Refreshes::sweep);
-                    orders.sweep();
+                    orders.sweep(shard -> !position.hasCaughtUp()
+                            || new AwayShards(tables.services().storage(), catalog()).hasRows(shard));
                 });
     }
 

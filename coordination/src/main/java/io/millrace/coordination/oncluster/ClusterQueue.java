@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The log of ON CLUSTER statements. Stateless; for any thread. Every call may throw a {@link RetriableException}. */
@@ -173,17 +175,23 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
      * nodes at once.
      *
      * @param shards asked last, so that a shard which has just come is not taken for gone
+     * @param mayReturn whether a shard that has left may come back with rows. It keeps its queue, or deleted rows would come back with it
      */
-    void sweep(Supplier<Set<String>> shards) {
+    void sweep(Supplier<Set<String>> shards, Predicate<String> mayReturn) {
         List<Long> numbers = numbers();
         List<QueueEntry> open = znodes.children(QueueEntry.QUEUES)
                 .stream()
                 .flatMap(name -> queue(ZnodeName.unescape(name)).stream())
                 .toList();
         Set<String> present = open.isEmpty() ? Set.of() : shards.get();
+        Set<String> kept = open.stream()
+                .map(QueueEntry::shard)
+                .distinct()
+                .filter(shard -> present.contains(shard) || mayReturn.test(shard))
+                .collect(Collectors.toSet());
         Set<Long> needed = new HashSet<>();
         for (QueueEntry entry : open) {
-            if (present.contains(entry.shard())) {
+            if (kept.contains(entry.shard())) {
                 needed.add(entry.number());
             } else {
                 delete(Stream.of(entry.path()));

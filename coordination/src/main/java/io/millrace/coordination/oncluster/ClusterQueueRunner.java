@@ -39,6 +39,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -215,8 +216,9 @@ public final class ClusterQueueRunner implements AutoCloseable {
     }
 
     /** Periodic cleanup; see {@link ClusterQueue#sweep}. */
-    public void sweep() {
-        orders.sweep(() -> topologies.fresh().shards().stream().map(Shard::name).collect(Collectors.toSet()));
+    public void sweep(Predicate<String> mayReturn) {
+        orders.sweep(() -> topologies.fresh().shards().stream().map(Shard::name).collect(Collectors.toSet()),
+                mayReturn);
     }
 
     private void run(Loop running) {

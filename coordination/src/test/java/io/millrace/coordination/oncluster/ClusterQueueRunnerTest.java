@@ -444,11 +444,13 @@ final class ClusterQueueRunnerTest {
     }
 
     @Test
-    void oldOrdersStayOnlyForAShardThatIsStillThere() {
+    void oldOrdersStayOnlyForAShardThatIsStillThereOrMayReturn() {
         IntStream.range(0, ClusterQueue.KEPT + 3).forEach(_ -> log("x"));
-        initiator.orders.sweep(() -> Set.of("a", "b"));
+        initiator.orders.sweep(() -> Set.of("a", "b"), _ -> false);
+        initiator.orders.sweep(() -> Set.of("a"), "b"::equals);
         assertThat(initiator.orders.numbers()).hasSize(ClusterQueue.KEPT + 3);
-        initiator.orders.sweep(() -> Set.of("a"));
+        assertThat(initiator.orders.openCount("b")).isEqualTo(ClusterQueue.KEPT + 3);
+        initiator.orders.sweep(() -> Set.of("a"), _ -> false);
         assertThat(initiator.orders.numbers()).hasSize(ClusterQueue.KEPT).startsWith(4L);
         assertThat(initiator.orders.openCount("b")).isZero();
     }

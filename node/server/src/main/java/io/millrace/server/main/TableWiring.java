@@ -65,6 +65,7 @@ import io.millrace.database.table.definition.MergeServices;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.AwayShards;
 import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.SweptCatalog;
@@ -333,7 +334,8 @@ final class TableWiring {
                             }
                             truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
                             refreshes.sweep();
-                            orders.sweep();
+                            orders.sweep(shard -> !position.hasCaughtUp()
+                                    || new AwayShards(live.services().storage(), catalog.catalog()).hasRows(shard));
                         }))
                 .ifPresent(start::keep);
         start.keep(new Scrub(replicas, context, ScrubLimits.ofRate(config.machine().scrubBytesPerSecond())));

@@ -108,7 +108,8 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
         remains.tablesWithRows()
                 .ifPresent(tables -> tell("Shard " + shard + " leaves the cluster with its last node " + node
                         + ", and so do its rows of " + tables + ". They are still in that node's data directory."
-                        + " Jobs on these tables are refused until it returns, or you repeat this statement with FORCE."));
+                        + " Jobs on these tables are refused until it returns, or you repeat this statement with FORCE."
+                        + " No ON CLUSTER statement that is sent meanwhile will reach those rows."));
     }
 
     private boolean hasShadowsAtWork() {

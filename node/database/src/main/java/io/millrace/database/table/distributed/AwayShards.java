@@ -36,6 +36,11 @@ public record AwayShards(StorageServices storage, Catalog catalog) {
         }
     }
 
+    /** Whether the logs of a shard have rows, with which it would come back after it has left. */
+    public boolean hasRows(String shard) {
+        return remainsOf(shard).tablesWithRows().isPresent();
+    }
+
     /** Returns what is left of the shards that have left with this node. */
     public List<ShardRemains> leftWith(String node) {
         return withLogsOf(catalog.storedTables()).stream()
