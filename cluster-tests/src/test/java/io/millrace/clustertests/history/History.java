@@ -147,6 +147,13 @@ public final class History {
         reads.add(read);
     }
 
+    /** Whether a view on the way to this table may have been dropped or detached at some moment between these times. */
+    boolean mayBeCutOff(String table, long fromNs, long toNs) {
+        return views.stream()
+                .anyMatch(view -> view.target.equals(table)
+                        && (view.mayPause(fromNs, toNs) || mayBeCutOff(view.source, fromNs, toNs)));
+    }
+
     /** Whether a POPULATE writes to this table, directly or through views. */
     boolean isPopulated(String table) {
         return views.stream()

@@ -175,7 +175,12 @@ public final class HistoryChecker {
         History.Insert insert = history.inserts.get(id);
         long acknowledgedNs = insert == null ? Call.NEVER
                 : insert.acknowledgements().getOrDefault(read.node(), Call.NEVER);
-        return acknowledgedNs < read.startNs() ? acknowledgedNs + 1 : 0;
+        if (insert == null || acknowledgedNs >= read.startNs()) {
+            return 0;
+        }
+        // A repeat is no block of a table whose view was dropped or detached after the first try.
+        return insert.tryCount() > 1 && history.mayBeCutOff(table, insert.call().earliestNs(), acknowledgedNs) ? 0
+                : acknowledgedNs + 1;
     }
 
     /** Whether one table of the query has the row, and another lacks it although the same commit has given it the row. */

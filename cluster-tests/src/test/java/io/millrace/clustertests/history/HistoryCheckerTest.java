@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -299,6 +300,20 @@ final class HistoryCheckerTest {
         assertThat(meanwhile(own(20, "n2", "01", rows(0)))).containsExactly(SHORT_ANSWER);
         history.rebalanced(at(15), at(16));
         assertThat(meanwhile(own(20, "n2", "01", rows(0)))).isEmpty();
+    }
+
+    @Test
+    void aNodeThatAcknowledgesARepeatOwesItOnlyInTheTablesThatItStillReaches() {
+        var _ = history.addView("source", "target", ok(0, 0));
+        history.addView("source", "former", ok(0, 0)).stopped(ok(3, 3));
+        insert(ok(1, 2), 1);
+        history.inserted("source", rows(0, 1), "n2", ok(4, 5));
+        BiFunction<String, Integer, Read> empty = (table, second) -> new Read(Read.Scope.OWN_SHARD, false, "n2", "01",
+                at(second),
+                at(second) + 1, Map.of(table, List.of()), List.of());
+        assertThat(meanwhile(empty.apply("target", 6))).containsExactly(SHORT_ANSWER);
+        assertThat(meanwhile(empty.apply("former", 6))).isEmpty();
+        assertThat(meanwhile(empty.apply("former", 13))).containsExactly(SHORT_ANSWER);
     }
 
     @Test
