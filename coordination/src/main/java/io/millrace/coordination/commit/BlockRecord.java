@@ -14,6 +14,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,8 +29,11 @@ import java.util.stream.Stream;
  *     that changes the znode's own transaction id
  * @param viewPath the chain of materialized views that brought the rows to this table. It is set only for {@link GatheredHashes}, whose log
  *     entries carry no hash: the token and this chain identify the entry that has the block's rows
+ * @param isRefilled whether a repeat has begun to store the dropped rows again. Those get hashes of their own, which a later repeat looks
+ *     for only if it finds this record. So not even a TRUNCATE deletes it, since some of those rows may arrive after the TRUNCATE
  */
-public record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn, String viewPath) {
+public record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn, String viewPath,
+        boolean isRefilled) {
 
     /** A placeholder in {@code dropped} for table partitions that were dropped under a partition key that the table no longer has. */
     public static final String OF_FORMER_KEY = "(former key)";
@@ -38,6 +42,10 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
     private static final String LOST = "(lost) ";
 
     private static final ValueFormat FORMAT = new ValueFormat("block", 1);
+
+    public BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn, String viewPath) {
+        this(token, partitions, dropped, firstTxn, viewPath, false);
+    }
 
     public static BlockRecord of(LogEntry.PartsAdded entry) {
         return new BlockRecord(entry.token(), entry.parts().stream().map(PartFact::tablePartition).toList(), List.of(),
@@ -65,6 +73,37 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         return znodes.read(path)
                 .map(znode -> new Witness(new ZnodeOp.Check(path, znode.version()),
                         decode(znode.text(), path).dropped()));
+    }
+
+    /**
+     * Notes in the records of a block that its dropped rows are about to be stored again. Returns false if the table has forgotten the block.
+     *
+     * @param logs those of the table in which a record may be
+     * @throws RetriableException not all records are known to have the note
+     */
+    public static boolean beginRefill(Znodes znodes, List<TablePath> logs, BlockHash hash) {
+        while (true) {
+            Map<String, Znode> found = znodes.readExisting(logs.stream().map(log -> path(log, hash)).toList(),
+                    path -> path);
+            List<ZnodeOp> ops = new ArrayList<>();
+            found.forEach((path, znode) -> {
+                BlockRecord block = decode(znode.text(), path);
+                if (!block.isRefilled) {
+                    ops.add(new ZnodeOp.SetData(path, new BlockRecord(block.token, block.partitions, block.dropped,
+                            insertedTxn(znode, path), block.viewPath, true).encode(), znode.version()));
+                }
+            });
+            try {
+                if (!ops.isEmpty()) {
+                    znodes.multi(ops);
+                }
+                return !found.isEmpty();
+            } catch (ZnodeConflictException _) {
+                // A drop or another repeat has changed a record, so they are read again.
+            } catch (UnknownOutcomeException e) {
+                throw new RetriableException("the record of block " + hash + " may not be changed", e);
+            }
+        }
     }
 
     /**
@@ -130,8 +169,12 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
     BlockRecord afterLoss() {
         Stream<String> marks = (partitions.isEmpty() ? Stream.of(OF_FORMER_KEY) : partitions.stream())
                 .map(BlockRecord::lossMark);
-        return new BlockRecord(token, partitions, Stream.concat(dropped.stream(), marks).distinct().toList(), firstTxn,
-                viewPath);
+        return rewritten(Stream.concat(dropped.stream(), marks).distinct().toList(), firstTxn);
+    }
+
+    /** @param insertedTxn see {@link #insertedTxn} */
+    BlockRecord rewritten(List<String> allDropped, long insertedTxn) {
+        return new BlockRecord(token, partitions, allDropped, insertedTxn, viewPath, isRefilled);
     }
 
     BlockRecord underAnotherKey() {
@@ -161,6 +204,9 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         if (!viewPath.isEmpty()) {
             fields.with("view", viewPath);
         }
+        if (isRefilled) {
+            fields.with("refilled", true);
+        }
         return FORMAT.encode(fields);
     }
 
@@ -169,6 +215,6 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         return new BlockRecord(fields.string("token"),
                 fields.has("partitions") ? fields.strings("partitions") : List.of(),
                 fields.has("dropped") ? fields.strings("dropped") : List.of(), fields.longValue("firstTxn", 0),
-                fields.optionalString("view").orElse(""));
+                fields.optionalString("view").orElse(""), fields.has("refilled") && fields.booleanValue("refilled"));
     }
 }

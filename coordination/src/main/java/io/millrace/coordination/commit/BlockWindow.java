@@ -170,8 +170,7 @@ public final class BlockWindow {
     private void inherit(TablePath other, UnaryOperator<BlockRecord> change) {
         copyFrom(other, (path, znode) -> {
             BlockRecord block = change.apply(BlockRecord.decode(znode.text(), path));
-            String text = new BlockRecord(block.token(), block.partitions(), block.dropped(),
-                    BlockRecord.insertedTxn(znode, path), block.viewPath()).encode();
+            String text = block.rewritten(block.dropped(), BlockRecord.insertedTxn(znode, path)).encode();
             // The stored age counts only in a znode that was rewritten.
             return List.of(new ZnodeOp.Create(path, text, ZnodeOp.CreateMode.PERSISTENT),
                     new ZnodeOp.SetData(path, text, 0));

@@ -74,6 +74,8 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
             Optional<List<String>> gone = hash.droppedIn(later);
             if (gone.isPresent()) {
                 forget(hash, gone.get(), ops);
+            } else if (partition.isEmpty() && hash.block().isRefilled() && !all.isEmpty()) {
+                forget(hash, all, ops);
             } else if (partition.isEmpty()) {
                 ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
             } else if (all.isEmpty() || all.contains(partition.get())) {
@@ -147,7 +149,8 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
             return;
         }
         // A hash that already lists dropped partitions is never deleted here: the rows of those partitions may have been inserted again.
-        if (block.dropped().isEmpty() && !block.partitions().isEmpty() && gone.containsAll(block.partitions())) {
+        if (block.dropped().isEmpty() && !block.isRefilled() && !block.partitions().isEmpty()
+                && gone.containsAll(block.partitions())) {
             ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
         } else {
             mark(hash, gone, ops);
@@ -158,8 +161,7 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         BlockRecord block = hash.block();
         List<String> dropped = Stream.concat(block.dropped().stream(), marks.stream()).distinct().toList();
         ops.add(new ZnodeOp.SetData(hash.path(),
-                new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn(), block.viewPath())
-                        .encode(),
+                block.rewritten(dropped, hash.insertedTxn()).encode(),
                 hash.version()));
     }
 

@@ -8,7 +8,7 @@
  *
  * <h2>Layout</h2>
  * <pre>
- * &lt;table&gt;/blocks/&lt;hash&gt;   persistent   block/1: token; optional: partitions, dropped, firstTxn, view.
+ * &lt;table&gt;/blocks/&lt;hash&gt;   persistent   block/1: token; optional: partitions, dropped, firstTxn, view, refilled.
  *                                      The dedup window, oldest first by the transaction that inserted the block
  * </pre>
  * A commit also uses ledgers, log heads, log entries, and the structure and schema znodes, which their own packages describe.

@@ -47,6 +47,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -347,6 +348,17 @@ final class PreparedWrites implements PreparedInsert {
     Optional<PreparedWrites> prepareDropped(CommitOutcome outcome) {
         List<InsertTarget> missing = parts.droppedDuplicates(outcome);
         return missing.isEmpty() ? Optional.empty() : Optional.of(new PreparedWrites(this, missing));
+    }
+
+    /** Returns the chains of views that lead to the tables which have had the block, and have lost some of its table partitions since. */
+    Set<String> partlyDroppedPaths(CommitOutcome outcome) {
+        return parts.resultsByViewPath(outcome)
+                .entrySet()
+                .stream()
+                .filter(each -> each.getValue() instanceof TargetResult.AlreadyThere there
+                        && !BlockRecord.isWholeRepeat(there.droppedPartitions()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the tables with outboxes behind them that have had the block, and have lost some of its table partitions since. */

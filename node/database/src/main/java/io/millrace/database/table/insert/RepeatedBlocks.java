@@ -118,16 +118,37 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
      * shard whose table has had the block before; the list is empty for a new block.
      */
     List<BlockRecord.Witness> witnessesOf(InsertPlan.Routed rows) {
+        return recordsOf(rows).stream()
+                .flatMap(records -> records.logs()
+                        .stream()
+                        .flatMap(log -> BlockRecord.witness(shards.storage().context().znodes(), log, records.hash())
+                                .stream()))
+                .toList();
+    }
+
+    /**
+     * Call it before the dropped ones of these rows are stored again.
+     *
+     * @throws RetriableException their table has forgotten the block since its commit, so a later repeat would store those rows once more
+     */
+    void beginRefill(InsertPlan.Routed rows) {
+        recordsOf(rows).ifPresent(records -> {
+            if (!BlockRecord.beginRefill(shards.storage().context().znodes(), records.logs(), records.hash())) {
+                throw new RetriableException("a table was truncated meanwhile");
+            }
+        });
+    }
+
+    /** The hash of some rows, and the logs in which their table may have a record of it. */
+    private record Records(BlockHash hash, List<TablePath> logs) {}
+
+    private Optional<Records> recordsOf(InsertPlan.Routed rows) {
         if (!(rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write)) {
-            return List.of();
+            return Optional.empty();
         }
         List<TablePath> logs = rows.route() instanceof Route.Direct ? List.of(write.replica().path())
                 : shards.logsOf(rows.table().entry());
-        return hashes.apply(rows.viewPath(), write.isDeduplicating())
-                .stream()
-                .flatMap(hash -> logs.stream()
-                        .flatMap(log -> BlockRecord.witness(shards.storage().context().znodes(), log, hash).stream()))
-                .toList();
+        return hashes.apply(rows.viewPath(), write.isDeduplicating()).map(hash -> new Records(hash, logs));
     }
 
     /**

@@ -392,6 +392,10 @@ public final class TableWriter implements InsertWriter {
     private void storeDroppedAgain(PreparedWrites insert, CommitOutcome outcome, List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         try {
+            Set<String> partlyDropped = insert.partlyDroppedPaths(outcome);
+            routed.stream()
+                    .filter(rows -> partlyDropped.contains(rows.viewPath()))
+                    .forEach(new RepeatedBlocks(shards, hashes)::beginRefill);
             // These come first, so that the next two steps find their rows stored, and never store them without their messages.
             insert.partlyDroppedSources(outcome)
                     .forEach(source -> commitWithMessages(source, routed, hashes, optimize));

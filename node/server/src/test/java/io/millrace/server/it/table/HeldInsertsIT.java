@@ -72,6 +72,34 @@ final class HeldInsertsIT {
     }
 
     @Test
+    void aTruncateDoesNotForgetABlockWhoseDroppedRowsAreBeingStoredAgain() throws Exception {
+        String insert = "INSERT INTO crates VALUES (1), (2)";
+        node.run("CREATE TABLE crates (id UInt8) ENGINE = ReplicatedMergeTree PARTITION BY id % 2 ORDER BY id", insert,
+                "ALTER TABLE crates DROP PARTITION 1");
+
+        assertThat(heldUp(insert, ReplicaFailpoints.BEFORE_PREPARE, 2, "TRUNCATE crates")).isEmpty();
+        node.run(insert);
+
+        assertThat(node.ask("SELECT arraySort(groupArray(id)) FROM crates")).isEqualTo("[1,2]");
+        node.run("TRUNCATE crates", insert, insert);
+        assertThat(node.ask("SELECT arraySort(groupArray(id)) FROM crates")).isEqualTo("[1,2]");
+    }
+
+    @Test
+    void aRepeatStoresNoDroppedRowsOfABlockThatATruncateHasJustForgotten() throws Exception {
+        String insert = "INSERT INTO boxes VALUES (1), (2)";
+        node.run("CREATE TABLE boxes (id UInt8) ENGINE = ReplicatedMergeTree PARTITION BY id % 2 ORDER BY id", insert,
+                "CREATE MATERIALIZED VIEW of_boxes ENGINE = ReplicatedMergeTree ORDER BY id AS SELECT id FROM boxes",
+                "ALTER TABLE boxes DROP PARTITION 1");
+
+        assertThat(heldUp(insert, ReplicaFailpoints.AFTER_VISIBLE, 1, "TRUNCATE boxes")).contains("Code: 319",
+                "Insert it again");
+        node.run(insert);
+
+        assertThat(node.ask("SELECT arraySort(groupArray(id)) FROM boxes")).isEqualTo("[1,2]");
+    }
+
+    @Test
     void anInsertWhoseOutboxClosesAfterTheCommitDoesNotSayThatNothingWasInserted() throws Exception {
 
         node.run("CREATE TABLE lake (id Int32) ENGINE = IcebergLocal('lake')", "INSERT INTO lake VALUES (1)");
