@@ -79,9 +79,10 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
      * Notes in the records of a block that its dropped rows are about to be stored again. Returns false if the table has forgotten the block.
      *
      * @param logs those of the table in which a record may be
+     * @param partitions the table partitions of the repeat's rows. A record from before a new partition key does not know them
      * @throws RetriableException not all records are known to have the note
      */
-    public static boolean beginRefill(Znodes znodes, List<TablePath> logs, BlockHash hash) {
+    public static boolean beginRefill(Znodes znodes, List<TablePath> logs, BlockHash hash, List<String> partitions) {
         while (true) {
             Map<String, Znode> found = znodes.readExisting(logs.stream().map(log -> path(log, hash)).toList(),
                     path -> path);
@@ -89,7 +90,10 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
             found.forEach((path, znode) -> {
                 BlockRecord block = decode(znode.text(), path);
                 if (!block.isRefilled) {
-                    ops.add(new ZnodeOp.SetData(path, new BlockRecord(block.token, block.partitions, block.dropped,
+                    List<String> all = Stream.concat(block.partitions.stream(), partitions.stream())
+                            .distinct()
+                            .toList();
+                    ops.add(new ZnodeOp.SetData(path, new BlockRecord(block.token, all, block.dropped,
                             insertedTxn(znode, path), block.viewPath, true).encode(), znode.version()));
                 }
             });

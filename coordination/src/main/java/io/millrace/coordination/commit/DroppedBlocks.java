@@ -74,8 +74,10 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
             Optional<List<String>> gone = hash.droppedIn(later);
             if (gone.isPresent()) {
                 forget(hash, gone.get(), ops);
-            } else if (partition.isEmpty() && hash.block().isRefilled() && !all.isEmpty()) {
-                forget(hash, all, ops);
+            } else if (partition.isEmpty() && hash.block().isRefilled()) {
+                // All its rows are dropped now, so the marks of a loss or of a former key go.
+                ops.add(new ZnodeOp.SetData(hash.path(), hash.block().rewritten(all, hash.insertedTxn()).encode(),
+                        hash.version()));
             } else if (partition.isEmpty()) {
                 ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
             } else if (all.isEmpty() || all.contains(partition.get())) {

@@ -132,11 +132,13 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
      * @throws RetriableException their table has forgotten the block since its commit, so a later repeat would store those rows once more
      */
     void beginRefill(InsertPlan.Routed rows) {
-        recordsOf(rows).ifPresent(records -> {
-            if (!BlockRecord.beginRefill(shards.storage().context().znodes(), records.logs(), records.hash())) {
-                throw new RetriableException("a table was truncated meanwhile");
-            }
-        });
+        Optional<Records> records = recordsOf(rows);
+        if (records.isPresent() && rows.table().write(rows.block(), List.of(), 0) instanceof TableWrite.Parts write
+                && !BlockRecord.beginRefill(shards.storage().context().znodes(), records.get().logs(),
+                        records.get().hash(),
+                        write.rows().partitions().ids())) {
+            throw new RetriableException("a table was truncated meanwhile");
+        }
     }
 
     /** The hash of some rows, and the logs in which their table may have a record of it. */

@@ -86,6 +86,19 @@ final class HeldInsertsIT {
     }
 
     @Test
+    void norDoesItForgetSuchABlockFromBeforeANewPartitionKey() throws Exception {
+        String insert = "INSERT INTO tins VALUES (1), (2)";
+        node.run("CREATE TABLE tins (id UInt8) ENGINE = ReplicatedMergeTree ORDER BY id", insert,
+                "REBUILD TABLE tins PARTITION BY id % 2", "REBUILD TABLE tins COMMIT",
+                "ALTER TABLE tins DROP PARTITION 1");
+
+        assertThat(heldUp(insert, ReplicaFailpoints.BEFORE_PREPARE, 2, "TRUNCATE tins")).isEmpty();
+        node.run(insert);
+
+        assertThat(node.ask("SELECT arraySort(groupArray(id)) FROM tins")).isEqualTo("[1,2]");
+    }
+
+    @Test
     void aRepeatStoresNoDroppedRowsOfABlockThatATruncateHasJustForgotten() throws Exception {
         String insert = "INSERT INTO boxes VALUES (1), (2)";
         node.run("CREATE TABLE boxes (id UInt8) ENGINE = ReplicatedMergeTree PARTITION BY id % 2 ORDER BY id", insert,
