@@ -135,14 +135,7 @@ public final class Ledgers {
      * @param table as a consumer has it in the name under which it owns ledgers
      */
     public List<LastReading> lastReadingsOf(String table, Predicate<String> isWantedTopic) {
-        List<LedgerKey> keys = Stream
-                .concat(namesBelow(LedgerKey.ROOT),
-                        znodes.children(LedgerKey.CLUSTERS)
-                                .stream()
-                                .flatMap(cluster -> namesBelow(LedgerKey.CLUSTERS + "/" + cluster)))
-                .distinct()
-                .flatMap(group -> keysOf(group, isWantedTopic).stream())
-                .toList();
+        List<LedgerKey> keys = groups().flatMap(group -> keysOf(group, isWantedTopic).stream()).toList();
         List<LastReading> readings = new ArrayList<>();
         znodes.readExisting(keys, LedgerKey::path).forEach((key, znode) -> {
             LedgerState state = LedgerState.decode(znode.text(), key.path());
@@ -151,6 +144,19 @@ public final class Ledgers {
             }
         });
         return readings;
+    }
+
+    /** Returns the ledgers of some groups. It lists all groups. */
+    public Map<LedgerKey, LedgerState> readGroups(Predicate<String> isWantedGroup, Predicate<String> isWantedTopic) {
+        return readAll(groups().filter(isWantedGroup).flatMap(group -> keysOf(group, isWantedTopic).stream()).toList());
+    }
+
+    private Stream<String> groups() {
+        return Stream.concat(namesBelow(LedgerKey.ROOT),
+                znodes.children(LedgerKey.CLUSTERS)
+                        .stream()
+                        .flatMap(cluster -> namesBelow(LedgerKey.CLUSTERS + "/" + cluster)))
+                .distinct();
     }
 
     private Stream<String> namesBelow(String path) {

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * least up to the start of the second. A letter's {@link LetterOrigin} names the last gap before it, so the gaps that follow tell which
  * offsets were read since.
  *
- * @param ledgers those of the table's present consumer group. A ledger in the path of its Kafka cluster follows the one that it has
- *     replaced
+ * @param ledgers those of the table's present consumer group, and of the groups that have made the letters. A ledger in the path of its
+ *     Kafka cluster follows the one that it has replaced
  * @param letterCounts tells how many readings of a topic partition's messages have a letter of this table. Only asked for letters without
  *     an origin
  * @param readings those of a table of this name in all groups, since it may have had another group in between
@@ -54,7 +54,30 @@ record LetterJudge(String group, Map<LedgerKey, LedgerState> ledgers, ToLongFunc
         Verdict verdict = byPresentGroup(letter, filledView);
         return verdict instanceof Owed ? groupInBetween(letter)
                 .<Verdict> map(other -> new Unknown("the table has read with the group " + other + " since"))
+                .or(() -> doubtInFormerGroup(letter))
                 .orElse(verdict) : verdict;
+    }
+
+    /** The group that has made a letter may have read its message again, before the table got the present group. */
+    private Optional<Verdict> doubtInFormerGroup(Letter letter) {
+        LetterOrigin origin = letter.origin();
+        if (origin.equals(LetterOrigin.NONE) || origin.group() == LetterOrigin.hashOf(group)) {
+            return Optional.empty();
+        }
+        Verdict verdict = ledgers.keySet()
+                .stream()
+                .map(LedgerKey::group)
+                .filter(former -> LetterOrigin.hashOf(former) == origin.group())
+                .findFirst()
+                .map(former -> new LetterJudge(former, ledgers, letterCounts, readings).byPresentGroup(letter,
+                        Optional.empty()))
+                .orElseGet(() -> new Unknown("the position of the group that has read it is gone"));
+        return switch (verdict) {
+            case Owed _,Ahead _ -> Optional.empty();
+            case ReadAgain _ ->
+                Optional.of(new Unknown("the table's former group was moved back, and has passed it again"));
+            case Unknown _ -> Optional.of(verdict);
+        };
     }
 
     /** Returns a group that is neither the letter's nor the present one, and has been past the message after the letter was made. */
@@ -72,7 +95,8 @@ record LetterJudge(String group, Map<LedgerKey, LedgerState> ledgers, ToLongFunc
     private Verdict byPresentGroup(Letter letter, Optional<String> filledView) {
         List<Map.Entry<LedgerKey, LedgerState>> candidates = ledgers.entrySet()
                 .stream()
-                .filter(each -> each.getKey().topic().equals(letter.message().topic())
+                .filter(each -> each.getKey().group().equals(group)
+                        && each.getKey().topic().equals(letter.message().topic())
                         && each.getKey().topicPartition() == letter.message().partition())
                 .toList()
                 .reversed();

@@ -27,6 +27,7 @@ import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.LetterOrigin;
 import io.millrace.ingest.block.LetterRows;
 import io.millrace.ingest.block.LetterRows.Letter;
 import io.millrace.ingest.block.MessageRows;
@@ -214,8 +215,14 @@ public final class LetterReplay {
         Ledgers ledgers = services.kafka().ledgers();
         Set<String> topics = batch.stream().map(letter -> letter.message().topic()).collect(Collectors.toSet());
         ledgers.restores().finish();
+        Set<Integer> origins = batch.stream().map(letter -> letter.origin().group()).collect(Collectors.toSet());
         LetterJudge judge = new LetterJudge(group,
-                services.storage().context().fence().readSettled(() -> ledgers.readGroup(group, topics::contains)),
+                services.storage()
+                        .context()
+                        .fence()
+                        .readSettled(() -> ledgers.readGroups(
+                                each -> each.equals(group) || origins.contains(LetterOrigin.hashOf(each)),
+                                topics::contains)),
                 this::letterCountOf, ledgers.lastReadingsOf(kafka.entry().name().toString(), topics::contains));
         List<Letter> owed = new ArrayList<>();
         List<String> settled = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.millrace.ingest.block.LetterOrigin;
 import io.millrace.ingest.block.LetterRows.Letter;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +36,16 @@ final class LetterJudgeTest {
     }
 
     private static String verdict(LetterOrigin origin, String group, LedgerState ledger, long letterCount) {
+        Map<LedgerKey, LedgerState> ledgers = new HashMap<>(
+                Map.of(new LedgerKey("g", "t", 0), ledger("id", "", 60, 60)));
+        ledgers.put(new LedgerKey(group, "t", 0), ledger);
+        return verdict(origin, group, ledgers, letterCount);
+    }
+
+    private static String verdict(LetterOrigin origin, String group, Map<LedgerKey, LedgerState> ledgers,
+            long letterCount) {
         Letter letter = new Letter("", List.of(), KeptMessage.of("t", 0, OFFSET, 0, new byte[0], null), STORED, origin);
-        return new LetterJudge(group, Map.of(new LedgerKey(group, "t", 0), ledger), _ -> letterCount, List.of())
+        return new LetterJudge(group, ledgers, _ -> letterCount, List.of())
                 .judge(letter, Optional.empty())
                 .getClass()
                 .getSimpleName();
@@ -72,6 +81,17 @@ final class LetterJudgeTest {
     @CsvSource({"'',1,Owed", "60,1,Owed", "10,1,Unknown", "'',2,Unknown"})
     void aLetterOfTheLastReleaseIsOwedUnlessSomethingSpeaksAgainstIt(String moves, long letterCount, String expected) {
         assertThat(verdict(LetterOrigin.NONE, "g", ledger("id", moves, 100, 100), letterCount)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"g,'',60,Owed", "g,25,30,Owed", "g,25,60,Unknown", "another,'',60,Unknown"})
+    void aLetterThatThePresentGroupHasSkippedDependsOnItsOwnGroup(String former, String moves, long next,
+            String expected) {
+        LetterOrigin origin = new LetterOrigin(LetterOrigin.hashOf(""), LetterOrigin.hashOf("id"),
+                LetterOrigin.hashOf("g"), LetterOrigin.moveOf(List.of()));
+        Map<LedgerKey, LedgerState> ledgers = Map.of(new LedgerKey(former, "t", 0), ledger("id", moves, next, 100),
+                new LedgerKey("present", "t", 0), ledger("id", "0-72", 100, 100));
+        assertThat(verdict(origin, "present", ledgers, 1)).isEqualTo(expected);
     }
 
     /** Stored ids hold these hashes. */
