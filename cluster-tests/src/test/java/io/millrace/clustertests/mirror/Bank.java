@@ -26,7 +26,7 @@ public final class Bank implements AutoCloseable {
     private static final int TRANSACTIONS_PER_SECOND = 8;
     private static final int VIEW_INTERVAL_SECONDS = 5;
     private static final int LAKE_INTERVAL_SECONDS = 15;
-    /** The columns that are compared, by table. The history has no key, and so no table in the lake. */
+    /** The columns that are compared, by table. The history has no key, so it has no table in the lake, and cannot be verified. */
     private static final Map<String, String> IN_LAKE = Map.of("pgbench_accounts", "aid,bid,abalance", "pgbench_tellers",
             "tid,bid,tbalance", "pgbench_branches", "bid,bbalance");
 
@@ -85,8 +85,8 @@ public final class Bank implements AutoCloseable {
         }
         Map<String, JsonNode> verdicts = verified.verify("");
         assertThat(VerifiedMirror.having("equal", verdicts)).as("the equal tables of %s", verdicts)
-                .containsAll(IN_LAKE.keySet())
-                .isEqualTo(verdicts.keySet());
+                .isEqualTo(IN_LAKE.keySet());
+        assertThat(VerifiedMirror.having("undecided", verdicts)).containsExactly("pgbench_history");
         return rowCount;
     }
 
