@@ -23,8 +23,8 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
     static final ShardRoster EMPTY = new ShardRoster(Map.of(), Map.of());
     private static final ValueFormat FORMAT = new ValueFormat("topology", 1);
 
-    record Terms(int weight, ShardState state, boolean isEmptied) {
-        static final Terms NEW = new Terms(Shard.DEFAULT_WEIGHT, ShardState.ACTIVE, false);
+    record Terms(int weight, ShardState state, boolean isSealed, boolean isEmptied) {
+        static final Terms NEW = new Terms(Shard.DEFAULT_WEIGHT, ShardState.ACTIVE, false, false);
     }
 
     /** @param installationId identifies a data directory that runs under a new name */
@@ -83,7 +83,8 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
             if (terms.isEmptied()) {
                 emptied.add(new Shard(name, 0, terms.weight(), ShardState.LEAVING, all));
             } else {
-                numbered.add(new Shard(name, numbered.size() + 1, terms.weight(), terms.state(), all));
+                numbered.add(
+                        new Shard(name, numbered.size() + 1, terms.weight(), terms.state(), all, terms.isSealed()));
             }
         });
         return Stream.concat(numbered.stream(), emptied.stream()).toList();
@@ -101,11 +102,12 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
         List<Fields> list = new ArrayList<>();
         nodesByShard().forEach((name, members) -> {
             Terms terms = shards.getOrDefault(name, Terms.NEW);
-            list.add(new Fields().with("name", name)
+            Fields fields = new Fields().with("name", name)
                     .with("weight", terms.weight())
                     .with("leaving", terms.state() == ShardState.LEAVING)
                     .with("emptied", terms.isEmptied())
-                    .withMap("nodes", members));
+                    .withMap("nodes", members);
+            list.add(terms.isSealed() ? fields.with("sealed", true) : fields);
         });
         return FORMAT.encode(new Fields().withObjects("shards", list));
     }
@@ -118,7 +120,7 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
             String name = shard.string("name");
             shards.put(name, new Terms(shard.intValue("weight"),
                     shard.booleanValue("leaving") ? ShardState.LEAVING : ShardState.ACTIVE,
-                    shard.booleanValue("emptied")));
+                    shard.has("sealed") && shard.booleanValue("sealed"), shard.booleanValue("emptied")));
             shard.map("nodes").forEach((node, installationId) -> nodes.put(node, new Seat(name, installationId)));
         }
         return new ShardRoster(shards, nodes);

@@ -174,19 +174,32 @@ public final class Topologies {
     public void enter() {
         if (!isEntered) {
             change(roster -> roster.withTerms(self.shard(),
-                    terms -> new Terms(self.weight().orElse(terms.weight()), terms.state(), terms.isEmptied())));
+                    terms -> new Terms(self.weight().orElse(terms.weight()), terms.state(), terms.isSealed(),
+                            terms.isEmptied())));
             isEntered = true;
         }
     }
 
     /**
-     * Also brings back an emptied shard. Harmless to repeat.
+     * Also brings back an emptied shard. One that becomes active is no longer sealed. Harmless to repeat.
      *
      * @throws ConflictException  there is no such shard, or it is the last active one and would be leaving
      * @throws RetriableException perhaps not done
      */
     public void setState(String shard, ShardState state) {
-        changeTerms(shard, terms -> new Terms(terms.weight(), state, false));
+        changeTerms(shard,
+                terms -> new Terms(terms.weight(), state, terms.isSealed() && state == ShardState.LEAVING, false));
+    }
+
+    /**
+     * Marks a leaving shard as {@linkplain Shard#isSealed sealed}. An active one stays as it is. Harmless to repeat.
+     *
+     * @throws ConflictException  there is no such shard
+     * @throws RetriableException perhaps not done
+     */
+    public void seal(String shard) {
+        changeTerms(shard, terms -> new Terms(terms.weight(), terms.state(), terms.state() == ShardState.LEAVING,
+                terms.isEmptied()));
     }
 
     /**
@@ -198,7 +211,7 @@ public final class Topologies {
      * @throws RetriableException perhaps not done
      */
     public void remove(String shard, ZnodeOp... conditions) {
-        changeTerms(shard, terms -> new Terms(terms.weight(), ShardState.LEAVING, true), conditions);
+        changeTerms(shard, terms -> new Terms(terms.weight(), ShardState.LEAVING, false, true), conditions);
     }
 
     /**

@@ -151,6 +151,23 @@ final class TopologiesTest {
     }
 
     @Test
+    void aShardIsSealedOnlyWhileItIsLeaving() {
+        Node a = new Node("a", "01").joined();
+        Node b = new Node("b", "02").joined();
+        a.topologies.seal("02");
+        assertThat(b.topologies.fresh().own().isSealed()).isFalse();
+
+        a.topologies.setState("02", ShardState.LEAVING);
+        a.topologies.seal("02");
+        a.topologies.setState("02", ShardState.LEAVING);
+        assertThat(new Node("c", "02").joined().topologies.current().own().isSealed()).isTrue();
+
+        a.topologies.setState("02", ShardState.ACTIVE);
+        a.topologies.setState("02", ShardState.LEAVING);
+        assertThat(b.topologies.fresh().own().isSealed()).isFalse();
+    }
+
+    @Test
     void anEmptiedShardStaysSoUntilItsLastNodeIsDropped() {
         Node a = new Node("a", "01").joined();
         new Node("b", "02").joined().stop();

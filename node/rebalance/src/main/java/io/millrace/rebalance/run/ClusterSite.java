@@ -227,6 +227,7 @@ final class ClusterSite implements RebalanceSite {
                                         + " is stopped. Start it, or remove it with SYSTEM DROP REPLICA '" + node.name()
                                         + "'")))
                 .toList();
+        storage.topologies().seal(name);
         calls.askEach(nodes, new RebalanceMessages.Seal(), RebalanceMessages.Sealed.class, watch);
     }
 

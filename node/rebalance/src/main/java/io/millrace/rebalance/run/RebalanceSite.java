@@ -22,7 +22,7 @@ interface RebalanceSite {
     /** @return the bytes that have moved */
     long take(RebalanceStep step, MoveWatch watch);
 
-    /** Afterwards no commit that began while the shard was active can add rows to it. */
+    /** Afterwards no commit that began while the shard was active can add rows to it, and no INSERT can add rows to its outboxes. */
     void seal(String shard, MoveWatch watch);
 
     /** @param conditions go into the same transaction */

@@ -191,7 +191,7 @@ public record RebalanceWork(LiveTables tables, TableServices services, Supplier<
         }));
     }
 
-    /** Step 5. A commit that is tried again afterwards finds that the shard is leaving. */
+    /** Step 5. A commit that is tried again afterwards finds that the shard is leaving, and sealed. */
     private Answer seal() {
         if (storage().topologies().fresh().own().state() != ShardState.LEAVING) {
             throw new RetriableException("the shard of node " + storage().nodeName() + " is not leaving");

@@ -21,8 +21,9 @@
  * the rate, and gives up when the call breaks. Then again from step 2, until the plan is empty. If a table has to stay
  * on a leaving shard, the run also ends without the tables that keep getting rows there.
  * <li>To enforce a placement, it puts it on trial, counts the strays of all shards, and enforces it if nobody has written it meanwhile.
- * <li>To remove a shard, it has each of its nodes read the topology and raise its fence, so that no earlier commit can still succeed. If a
- * further survey finds nothing there, it removes the shard from the topology, unless the DDL log has grown since.
+ * <li>To remove a shard, it marks it as sealed, which closes its outboxes. Each of its nodes then reads the topology and raises its fence,
+ * so that no earlier commit can still succeed. If a further survey finds nothing there, it removes the shard from the topology, unless the
+ * DDL log has grown since.
  * </ol>
  *
  * <h2>Guarantees</h2> No row depends on the rebalance or the lease: each move checks its request, and commits whole or not at all. A plan

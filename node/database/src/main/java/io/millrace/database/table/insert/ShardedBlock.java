@@ -176,13 +176,17 @@ final class ShardedBlock {
         Topologies topologies = shards.storage().topologies();
         boolean hasRows = routes.containsKey(ownShard) || fillsOutbox();
         boolean isAwaited = isHistory || isPlaced(ownShard);
-        return () -> hasRows
-                && topologies.known().filter(now -> !takesRows(now, now.ownShard(), isAwaited)).isPresent();
+        // The removal of the shard notices placed rows by their placement, and those of a job by the DDL log. It would miss these.
+        boolean isOnlyForOutboxes = !isHistory && !routes.containsKey(ownShard);
+        return () -> hasRows && topologies.known()
+                .filter(now -> !takesRows(now, now.ownShard(), isAwaited)
+                        || (isOnlyForOutboxes && now.own().isSealed()))
+                .isPresent();
     }
 
     /**
      * Whether the block puts rows into an outbox of this node's shard, a hidden table in which rows wait to be sent outside the cluster. A
-     * shard that is leaving still sends those rows, but one that has left may be stopped and dropped at any moment.
+     * shard that is leaving still sends those rows, but one that is sealed or has left may be stopped and dropped at any moment.
      */
     private boolean fillsOutbox() {
         return own.stream()
@@ -201,7 +205,7 @@ final class ShardedBlock {
             }
             if (fillsOutbox() && !routes.containsKey(ownShard)) {
                 String why = "Shard " + ownShard
-                        + " was removed from the cluster, and takes no rows for a topic or a lake."
+                        + " is being removed from the cluster, or was removed, and takes no rows for a topic or a lake."
                         + " Write on a node of another shard";
                 throw isFromKafka ? new RetriableException(why) : new UserException(ErrorCode.TABLE_IS_READ_ONLY, why);
             }

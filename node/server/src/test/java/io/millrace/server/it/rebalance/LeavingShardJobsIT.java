@@ -7,6 +7,7 @@ import io.millrace.coordination.shard.ShardState;
 import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,11 @@ final class LeavingShardJobsIT {
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        cluster = ShardedCluster.of(dir, "kafka: {heartbeat_interval_ms: 100}\ntest: {failpoints: true}\n", 1, 1);
+        cluster = ShardedCluster.of(dir, """
+                kafka: {heartbeat_interval_ms: 100}
+                user_files_path: %s
+                test: {failpoints: true}
+                """.formatted(Files.createDirectory(dir.resolve("files"))), 1, 1);
         staying = cluster.node("s1r1");
         leaving = cluster.node("s2r1");
         cluster.admin("s2r1", "failpoint", "arm", BATCH + "=pause:120000@every").expect(0);
@@ -104,6 +109,27 @@ final class LeavingShardJobsIT {
         staying.run("UNDROP TABLE kept");
         staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
         staying.await("SELECT count(), sum(n) FROM kept", "20\t190");
+    }
+
+    /** The dropped table holds the removal up between the last count of the shard's rows and the write that takes it out. */
+    @Test
+    void aShardThatWasFoundEmptyTakesNoRowsForALake() throws Exception {
+        staying.run("CREATE TABLE kept (n UInt32) ORDER BY n", "CREATE TABLE feed (n Int64) ENGINE = Null",
+                "CREATE TABLE lake (n Int64) ENGINE = IcebergLocal('lake')"
+                        + " SETTINGS iceberg_shared_directory = 1, iceberg_commit_interval_ms = 100",
+                "CREATE MATERIALIZED VIEW fed TO lake AS SELECT n FROM feed");
+        leaving.run("INSERT INTO kept VALUES (1)", "DROP TABLE kept");
+        leaving.inside().storage().topologies().setState("02", ShardState.LEAVING);
+        leaving.run("INSERT INTO feed VALUES (1)", "SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+        staying.await("SELECT waiting_for LIKE '%dropped default.kept%' FROM system.rebalance", "1");
+
+        assertThat(leaving.ask("INSERT INTO feed VALUES (2)")).contains("Code: 242", "no rows for a topic or a lake");
+        leaving = cluster.restart("s2r1");
+        assertThat(leaving.ask("INSERT INTO feed VALUES (3)")).contains("Code: 242", "no rows for a topic or a lake");
+
+        leaving.run("SYSTEM STOP SHARD REBALANCE", "SYSTEM START SHARD REBALANCE KEEP SHARD '02'",
+                "INSERT INTO feed VALUES (4)");
+        staying.await("SELECT arraySort(groupArray(n)) FROM file('lake/data/**/*.parquet')", "[1,4]");
     }
 
     private void startJob(String statement) throws Exception {
