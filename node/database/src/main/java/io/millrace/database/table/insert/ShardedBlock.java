@@ -186,12 +186,13 @@ final class ShardedBlock {
 
     /**
      * Whether the block puts rows into an outbox of this node's shard, a hidden table in which rows wait to be sent outside the cluster. A
-     * shard that is leaving still sends those rows, but one that is sealed or has left may be stopped and dropped at any moment.
+     * shard that is leaving still sends those rows, but one that is sealed or has left may be stopped and dropped at any moment. Only an
+     * INSERT straight into a Kafka table sends its rows without the outbox.
      */
     private boolean fillsOutbox() {
         return own.stream()
-                .anyMatch(each -> !each.viewPath().isEmpty()
-                        && each.table().entry().kind().has(TableKind.Feature.OUTBOX));
+                .anyMatch(each -> each.table().entry().kind().has(TableKind.Feature.OUTBOX)
+                        && (!each.viewPath().isEmpty() || each.table().entry().kind() != TableKind.KAFKA));
     }
 
     /** Throws if this node already knows of a reason why one of the shards cannot take its rows. */

@@ -124,6 +124,7 @@ final class LeavingShardJobsIT {
         staying.await("SELECT waiting_for LIKE '%dropped default.kept%' FROM system.rebalance", "1");
 
         assertThat(leaving.ask("INSERT INTO feed VALUES (2)")).contains("Code: 242", "no rows for a topic or a lake");
+        assertThat(leaving.ask("INSERT INTO lake VALUES (2)")).contains("Code: 242", "no rows for a topic or a lake");
         leaving = cluster.restart("s2r1");
         assertThat(leaving.ask("INSERT INTO feed VALUES (3)")).contains("Code: 242", "no rows for a topic or a lake");
 
