@@ -16,18 +16,27 @@ public final class RecentLevel {
     private final Ticker ticker;
     private final AtomicLong askedNs;
     private volatile boolean isCurrent;
+    private volatile boolean hasAnswer;
 
     public RecentLevel(ClusterLevel level, Ticker ticker) {
         this.level = level;
         this.ticker = ticker;
-        this.askedNs = new AtomicLong(ticker.nanoTime() - MAX_AGE.toNanos());
+        this.askedNs = new AtomicLong(ticker.nanoTime());
     }
 
-    /** Whether no node is behind. While one caller asks, and when ZooKeeper is unreachable, the last answer holds; at first it is false. */
+    /**
+     * Whether no node is behind. While one caller asks, and when ZooKeeper is unreachable, the last answer holds.
+     *
+     * @throws RetriableException ZooKeeper cannot be asked, and has never answered
+     */
     public boolean isCurrent() {
         long nowNs = ticker.nanoTime();
         long lastNs = askedNs.get();
-        if (nowNs - lastNs >= MAX_AGE.toNanos() && askedNs.compareAndSet(lastNs, nowNs)) {
+        if (!hasAnswer) {
+            isCurrent = level.behind().isEmpty();
+            askedNs.set(nowNs);
+            hasAnswer = true;
+        } else if (nowNs - lastNs >= MAX_AGE.toNanos() && askedNs.compareAndSet(lastNs, nowNs)) {
             try {
                 isCurrent = level.behind().isEmpty();
             } catch (RetriableException e) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.memory.ManualTicker;
@@ -82,6 +83,21 @@ final class ClusterLevelTest {
         assertThat(recent.isCurrent()).isTrue();
         ticker.advance(RecentLevel.MAX_AGE);
         assertThat(recent.isCurrent()).isFalse();
+    }
+
+    @Test
+    void theRecentLevelIsNeverGuessed() {
+        ManualTicker ticker = new ManualTicker();
+        RecentLevel recent = new RecentLevel(level, ticker);
+        start("a", "inst-a");
+        own.disconnect();
+        assertThatThrownBy(recent::isCurrent).isInstanceOf(RetriableException.class);
+        own.reconnect();
+        assertThat(recent.isCurrent()).isTrue();
+
+        own.disconnect();
+        ticker.advance(RecentLevel.MAX_AGE);
+        assertThat(recent.isCurrent()).as("the last answer").isTrue();
     }
 
     private void assertRefused(String... parts) {
