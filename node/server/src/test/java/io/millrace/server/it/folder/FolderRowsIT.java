@@ -50,7 +50,8 @@ final class FolderRowsIT {
 
     @AfterEach
     void dropDatabase() throws Exception {
-        folder.sql("DROP DATABASE IF EXISTS " + folder.database);
+        // A lake that a view still writes to is dropped only with this setting.
+        folder.sql("DROP DATABASE IF EXISTS " + folder.database + " SETTINGS iceberg_discard_unsent_rows = 1");
     }
 
     /** Applies the table {@code src} together with more statements, and inserts the ids 1 and 2 into it. */
