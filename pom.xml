@@ -79,7 +79,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
-    <kubernetes-client.version>28.0.0</kubernetes-client.version>
+    <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.17.1</lz4.version>
     <metrics.version>4.2.40</metrics.version>
