@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them. Tables take turns, each with its
  * oldest part; a long transfer yields to another table, or to a faster peer. Cold parts wait apart, for the threads {@code fetch-tail-<i>},
  * so that S3 holds up no other part. So do large merged parts and those of an overwrite, for {@code fetch-large-<i>}, so that new rows
- * never wait behind them. Any thread adds and removes; the monitor guards the map and is never held across I/O.
+ * never wait behind them. The threads {@code fetch-extra-<i>} join in while small parts queue up. Any thread adds and removes; the
+ * monitor guards the map and is never held across I/O.
  */
 final class FetchQueue implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
@@ -57,6 +58,13 @@ final class FetchQueue implements AutoCloseable {
     private static final long LARGE_BYTES = 32 << 20;
     private static final int LARGE_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 3, 16);
 
+    /** A small part costs round trips rather than bandwidth, so on a link with a long delay only more threads bring more of them. */
+    private static final int EXTRA_THREADS = 13;
+    private static final long SMALL_BYTES = 1 << 20;
+    /** The extra threads take only parts that have waited so long. Otherwise they would split the batches of a node that keeps up. */
+    private static final Duration OVERDUE = Duration.ofSeconds(1);
+    private static final Duration EXTRA_IDLE = Duration.ofMinutes(1);
+
     /** The fetches of one kind that no thread holds, and what wakes their threads. These start with the first fetch. */
     private record Lane(String name, int threadCount, AtomicBoolean isStarted, WaitingFetches waiting, Signal work) {}
 
@@ -67,6 +75,8 @@ final class FetchQueue implements AutoCloseable {
     private final Lane files;
     private final Lane largeFiles;
     private final Lane tails;
+    /** It shares the waiting fetches of {@link #files}. */
+    private final Lane extra;
     /** The fetches that a thread holds, wanted or not. */
     private final List<Fetch> underWay = new ArrayList<>();
     private long addedCount;
@@ -80,6 +90,8 @@ final class FetchQueue implements AutoCloseable {
         this.files = newLane("fetch-", threadCount);
         this.largeFiles = newLane("fetch-large-", LARGE_THREADS);
         this.tails = newLane("fetch-tail-", TAIL_THREADS);
+        this.extra = new Lane("fetch-extra-", EXTRA_THREADS, new AtomicBoolean(), files.waiting(),
+                context.threads().newSignal());
         start(files);
     }
 
@@ -197,6 +209,10 @@ final class FetchQueue implements AutoCloseable {
             if (fetch.part().isCold()) {
                 fetchTail(fetch);
             } else {
+                if (lane.equals(files) && next(extra).isPresent()) {
+                    start(extra);
+                    extra.work().raise();
+                }
                 fetchBatch(fetch);
             }
         }
@@ -266,7 +282,12 @@ final class FetchQueue implements AutoCloseable {
     }
 
     private synchronized Optional<Fetch> next(Lane lane) {
-        return lane.waiting().next(context.ticker().nanoTime(), threadCounts(lane));
+        long nowNs = context.ticker().nanoTime();
+        if (lane.equals(extra)) {
+            return next(files).filter(fetch -> fetch.tries() == 0 && fetch.part().sizeBytes() <= SMALL_BYTES
+                    && nowNs - fetch.queuedAtNs() >= OVERDUE.toNanos());
+        }
+        return lane.waiting().next(nowNs, threadCounts(lane));
     }
 
     /** How many threads transfer a part of each table. */
@@ -314,7 +335,8 @@ final class FetchQueue implements AutoCloseable {
                 if (due.isPresent()) {
                     return hold(due.get());
                 }
-                pause = shorter(IDLE, lane.waiting().nextDueInNs(context.ticker().nanoTime()));
+                pause = lane.equals(extra) ? EXTRA_IDLE
+                        : shorter(IDLE, lane.waiting().nextDueInNs(context.ticker().nanoTime()));
             }
             try {
                 lane.work().awaitBeyond(seen, pause);
@@ -474,6 +496,7 @@ final class FetchQueue implements AutoCloseable {
         files.work().raise();
         largeFiles.work().raise();
         tails.work().raise();
+        extra.work().raise();
         for (Task thread : threads) {
             thread.interrupt();
             try {

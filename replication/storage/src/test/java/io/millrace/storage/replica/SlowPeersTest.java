@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** A replica catches up over a bad network, in virtual time. The slow links are those of the soak test. */
@@ -121,6 +122,31 @@ final class SlowPeersTest {
         fromOther.requestCount = 0;
         var _ = catchUp();
         assertThat(fromOther.requestCount).isZero();
+    }
+
+    @Test
+    void moreThreadsJoinInWhileSmallPartsQueueUpBehindALongDelay() {
+        write(20, 10);
+        fromWriter.latency = Duration.ofMillis(400);
+        assertThat(partsBroughtBesideTheTenth()).isEqualTo(10);
+
+        write(20, 10);
+        fromWriter.latency = Duration.ofMillis(1);
+        assertThat(partsBroughtBesideTheTenth()).isZero();
+    }
+
+    /** Lets an extra thread run while the usual one waits for its tenth part. */
+    private int partsBroughtBesideTheTenth() {
+        AtomicInteger brought = new AtomicInteger(-1);
+        fromWriter.requestCount = 0;
+        fromWriter.onRequest = () -> {
+            if (fromWriter.requestCount == 10) {
+                late.threads.run("fetch-extra-0", 0);
+                brought.set(fromWriter.requestCount - 10);
+            }
+        };
+        var _ = catchUp();
+        return brought.get();
     }
 
     @Test
