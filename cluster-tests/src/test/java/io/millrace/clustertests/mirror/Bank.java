@@ -29,6 +29,10 @@ public final class Bank implements AutoCloseable {
     /** The columns that are compared, by table. The history has no key, so it has no table in the lake, and cannot be verified. */
     private static final Map<String, String> IN_LAKE = Map.of("pgbench_accounts", "aid,bid,abalance", "pgbench_tellers",
             "tid,bid,tbalance", "pgbench_branches", "bid,bbalance");
+    /** Kafka Connect's producer is not idempotent by default. Its retries would put changes into the topic twice, and the history has no key. */
+    private static final Map<String, String> CONNECTOR_SETTINGS = Map.of("topic.creation.default.replication.factor",
+            "3",
+            "producer.override.enable.idempotence", "true");
 
     private final Testbed testbed;
     private final SeaweedFs s3;
@@ -49,7 +53,7 @@ public final class Bank implements AutoCloseable {
         pgbench = new Pgbench(testbed, source, seed, TRANSACTIONS_PER_SECOND);
         Path secret = Files.writeString(testbed.directory().resolve("lake-secret"), SeaweedFs.SECRET);
         verified = VerifiedMirror.create(DATABASE, source, testbed, connect,
-                Map.of("topic.creation.default.replication.factor", "3"), "--lake",
+                CONNECTOR_SETTINGS, "--lake",
                 "http://" + testbed.address() + ":" + proxy.port() + "/" + SeaweedFs.BUCKET + "/" + LAKE_FOLDER,
                 "--lake-key", SeaweedFs.KEY, "--lake-secret-file", secret.toString(), "--set",
                 "kafka_mirror_lake_interval_seconds=" + LAKE_INTERVAL_SECONDS);
