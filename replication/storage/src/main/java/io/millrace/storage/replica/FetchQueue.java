@@ -61,8 +61,12 @@ final class FetchQueue implements AutoCloseable {
     /** A small part costs round trips rather than bandwidth, so on a link with a long delay only more threads bring more of them. */
     private static final int EXTRA_THREADS = 13;
     private static final long SMALL_BYTES = 1 << 20;
-    /** The extra threads take only parts that have waited so long. Otherwise they would split the batches of a node that keeps up. */
+    /**
+     * An extra thread begins a batch only with a small part that has waited so long, and then fills it like any other thread. If it began
+     * sooner, it would split the batches of a node that keeps up.
+     */
     private static final Duration OVERDUE = Duration.ofSeconds(1);
+    /** The extra threads need not poll, because the usual ones wake them when they find an overdue part. */
     private static final Duration EXTRA_IDLE = Duration.ofMinutes(1);
 
     /** The fetches of one kind that no thread holds, and what wakes their threads. These start with the first fetch. */
