@@ -23,6 +23,15 @@ public record SourceNotes(List<String> tables, List<String> unsent, Set<Flag> fl
     public static final SourceNotes NONE = new SourceNotes(List.of(), List.of(), Set.of(), List.of(),
             new SnapshotTimes(0, 0, 0), Map.of());
 
+    /**
+     * The doubt of a mirror that keeps every change as a row. Equal changes cannot be dropped as repeats, because PostgreSQL gives several
+     * rows of one COPY the same place in its log.
+     */
+    public static final Doubt NO_KEY = new Doubt(
+            "The source table has no key, so the mirror has a row twice if the connector sends it twice,"
+                    + " as it does in a new snapshot and may after a failure. Give the table a primary key, or accept that.",
+            false);
+
     /** Each new table takes a statement. Rows of further ones have the number 0, as have those of release 0.4. */
     private static final int MAX_TABLES = 100;
     private static final int KEPT_DOUBTS = 20;

@@ -25,12 +25,15 @@ import io.millrace.database.table.mirror.LastVersions;
 import io.millrace.database.table.mirror.LookupSink;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.database.table.newfield.NewFields;
+import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.pin.TopicGrowth;
 import io.millrace.ingest.source.Departure;
+import io.millrace.sql.settings.ExactlyOnce;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
@@ -326,12 +329,26 @@ public final class Consumption implements AutoCloseable {
     /** The plan of the newest catalog: a view may have come or gone since the consumer started. */
     private InsertPlan planOf(TableEntry entry) {
         InsertPlan plan = inserts.planOf(entry);
-        WeakOutputs.requireNone(plan, services.contexts().get().settings());
+        SettingValues settings = services.contexts().get().settings();
+        WeakOutputs.requireNone(plan, settings);
+        if (ExactlyOnce.isStrict(settings) && plan.table() instanceof KafkaEngine kafka && fillsDoubtedLog(kafka)) {
+            throw ExactlyOnce.refusal(SourceNotes.NO_KEY.text() + " system.mirrors has the answer.");
+        }
         if (plan.table().entry().schemaVersion() != entry.schemaVersion()) {
             // Only a consumer that did not stop in time gets here.
             throw new RetriableException("table " + entry.name() + " was altered; the block is read again");
         }
         return plan;
+    }
+
+    /** Whether the table feeds a mirror without a key, and the user has not accepted what that risks. */
+    private static boolean fillsDoubtedLog(KafkaEngine table) {
+        return table.settings()
+                .reading()
+                .debezium()
+                .history()
+                .filter(history -> history.noted().doubts().contains(SourceNotes.NO_KEY))
+                .isPresent();
     }
 
     void stop(UUID table) {

@@ -36,6 +36,9 @@ public final class Doubts {
             notes = layout.column(column).isEmpty() ? notes.withoutDoubts(unsent(column)::equals)
                     : newlyUnsent.contains(column) ? notes.doubting(unsent(column)) : notes;
         }
+        if (answers.stream().anyMatch(answer -> answer.kind() == Answer.Kind.USE_KEY)) {
+            notes = notes.withoutDoubts(SourceNotes.NO_KEY::equals);
+        }
         for (Answer answer : answers) {
             notes = reasonAfter(answer, layout).map(Doubts::owed).map(notes::doubting).orElse(notes);
         }

@@ -36,7 +36,8 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
     static MirrorSettings first(ChangeSample sample, TopicSummary topic, boolean takesNotes) {
         SourceHistory history = SourceHistory.of(MirrorDesign.layoutOf(sample));
         MirrorSettings plain = new MirrorSettings(takesNotes
-                ? history.with(sample.notes().with(SourceNotes.Flag.ONE_PARTITION, topic.partitionCount() == 1))
+                ? withFirstNotes(history,
+                        sample.notes().with(SourceNotes.Flag.ONE_PARTITION, topic.partitionCount() == 1))
                 : history, MirrorState.NEW);
         if (MirrorDesign.missesRows(sample, topic) || sample.beginsWithLaterChange()) {
             return plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.MISSED);
@@ -48,10 +49,14 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
 
     /** Returns the state of a mirror of release 0.4 with its first notes. That release has left snapshots of MongoDB running for ever. */
     MirrorSettings withNotes() {
-        return new MirrorSettings(history.with(SourceNotes.NONE),
+        return new MirrorSettings(withFirstNotes(history, SourceNotes.NONE),
                 history.layout().hasDocuments() && state.snapshot() == MirrorState.Snapshot.RUNNING
                         ? state.with(MirrorState.Snapshot.NONE, 0)
                         : state);
+    }
+
+    private static SourceHistory withFirstNotes(SourceHistory history, SourceNotes notes) {
+        return history.with(history.key().isEmpty() ? notes.doubting(SourceNotes.NO_KEY) : notes);
     }
 
     MirrorSettings noting(UnaryOperator<SourceNotes> change) {

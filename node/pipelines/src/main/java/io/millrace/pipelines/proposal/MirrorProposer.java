@@ -165,8 +165,8 @@ public record MirrorProposer(PipelineRequest request) {
     private void addWarnings(SourceLayout layout, BiConsumer<String, String> note) {
         if (layout.key().isEmpty()) {
             note.accept("no_key",
-                    "The messages have no keys, so the table is a log of all changes. For a copy of the source"
-                            + " table, give it a primary key, or set message.key.columns in the connector.");
+                    "The messages have no keys, so the table is a log of all changes, and has a change twice if the"
+                            + " connector sends it twice. For a copy of the source table, give it a primary key, or set message.key.columns in the connector.");
         }
         if (!layout.isDeclared()) {
             note.accept("no_schema",

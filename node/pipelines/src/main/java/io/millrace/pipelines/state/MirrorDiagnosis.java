@@ -44,7 +44,7 @@ final class MirrorDiagnosis {
                             "If that lasts, see the console's page Mirrors, or system.mirrors.")
                     .because(waits ? usual.error() : "");
         }
-        if (overwriting(mirror, usual).isPresent()) {
+        if (questionOfConsumer(mirror, usual).isPresent()) {
             return waitingForAnswer(usual.error());
         }
         return usual.severity().compareTo(Severity.WARNING) >= 0 ? usual
@@ -75,12 +75,17 @@ final class MirrorDiagnosis {
                 .because(error);
     }
 
-    /** Returns the question of a mirror whose consumer has found that a change would overwrite a row of another source table. */
-    static Optional<Question> overwriting(MirrorTables mirror, PipelineVerdict verdict) {
+    /**
+     * Returns the question of a mirror whose consumer has stopped by itself: a change would overwrite a row of another source table, or
+     * strict settings let no row into a log.
+     */
+    static Optional<Question> questionOfConsumer(MirrorTables mirror, PipelineVerdict verdict) {
+        SourceNotes notes = mirror.history().noted();
+        if (verdict.error().contains(SourceNotes.NO_KEY.text())) {
+            return Doubts.of(notes);
+        }
         return verdict.state() == State.BLOCKED && verdict.error().contains(LookupSink.OVERWRITES)
-                && mirror.history().noted().hasSeveralTables()
-                        ? Optional.of(Doubts.ofOverwriting(mirror.history().noted()))
-                        : Optional.empty();
+                && notes.hasSeveralTables() ? Optional.of(Doubts.ofOverwriting(notes)) : Optional.empty();
     }
 
     private record Warning(String problem, String remedy) {}

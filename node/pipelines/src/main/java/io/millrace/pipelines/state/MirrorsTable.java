@@ -123,7 +123,7 @@ record MirrorsTable(ClusterPipelines pipelines) {
         PipelineVerdict verdict = MirrorDiagnosis.of(mirror, facts, pipelines.topology(), verification);
         QualifiedName table = mirror.target().name();
         Optional<Question> question = Optional.ofNullable(state.question())
-                .or(() -> MirrorDiagnosis.overwriting(mirror, verdict));
+                .or(() -> MirrorDiagnosis.questionOfConsumer(mirror, verdict));
         SourceNotes notes = mirror.history().noted();
         boolean offersPrune = question.isEmpty() && state.missingRows() > 0;
         boolean offersRepair = question.isEmpty() && state.plan() == null

@@ -202,7 +202,43 @@ final class MirrorDoubtsIT {
         answer("use the key id");
 
         awaitRows("id, v", "1 a; 3 c");
-        awaitStatus("state, key, lag_messages, dead_letters_waiting", "running\t['id']\t0\t0");
+        awaitStatus("state, key, lag_messages, dead_letters_waiting, problem LIKE '%has no key%'",
+                "running\t['id']\t0\t0\t0");
+    }
+
+    @Test
+    void aLogSaysThatItMayHaveAChangeTwiceUntilTheUserAcceptsThat() throws Exception {
+        begin("history");
+        send("", "v string", 'c', "{'v':'a'}", "'lsn':100,");
+        send("", "v string", 'c', "{'v':'a'}", "'lsn':100,");
+        pipe();
+        awaitRows("v", "a; a");
+        awaitStatus("state, problem LIKE '%has no key%twice%', length(answers)", "running\t1\t1");
+
+        answer("accept the rows as they are");
+
+        send("", "v string, w string?", 'c', "{'v':'b','w':'new'}", "");
+        awaitRows("v", "a; a; b");
+        awaitStatus("state, length(problem)", "running\t0");
+    }
+
+    @Test
+    void aStrictNodeFillsNoLogUntilTheUserAcceptsItsRisk() throws Exception {
+        broker.createTopic("bank.public.accounts", 1);
+        begin("bank.public.entries");
+        send("", "v string", 'c', "{'v':'a'}", "");
+        changes.send("bank.public.accounts", 'c', 1, "");
+        try (TestNode strict = TestNode.alone(dir.resolve("strict"), "profiles: {default: {exactly_once: strict}}\n")) {
+            changes.pipe(strict, "bank.public.*", "");
+            strict.await("SELECT count() FROM bank.accounts", "1");
+            strict.await(status("state, error LIKE '%strict%has no key%', length(answers)", "entries"),
+                    "question\t1\t1");
+            assertThat(strict.ask("SELECT count() FROM bank.entries")).isEqualTo("0");
+
+            strict.run(strict.ask(status("answers[1]", "entries") + " FORMAT TSVRaw"));
+
+            strict.await("SELECT v FROM bank.entries", "a");
+        }
     }
 
     @Test
@@ -417,20 +453,35 @@ final class MirrorDoubtsIT {
         awaitRows("factor, created_at", "-0.021 1799072109241; 1.5 1799072109241; \\N 1799072109241");
     }
 
-    @Test
-    void aMirrorOfThePreviousReleaseGetsItsNotesAndOffersNoLiveDocument() throws Exception {
-        begin("older");
-        Stream.of(1, 2).forEach(id -> document(topic, 'r', id, "{}", "true"));
+    /** Creates the mirror as release 0.4 does. */
+    private void pipeWithoutNotes() throws Exception {
         changes.flush();
         String statements = node
                 .ask("SELECT hex(replaceRegexpOne(value, ',\"notes\":[^\\']*', '}')) FROM proposePipeline('"
-                        + broker.bootstrap() + "', 'older') WHERE kind = 'statement'");
+                        + broker.bootstrap() + "', '" + topic + "') WHERE kind = 'statement'");
         for (String statement : statements.lines()
                 .map(hex -> new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8))
                 .toList()) {
             assertThat(statement).doesNotContain("\"notes\"");
             node.run(statement);
         }
+    }
+
+    @Test
+    void aLogOfThePreviousReleaseSaysThatItMayHaveAChangeTwice() throws Exception {
+        begin("older_log");
+        send("", "v string", 'c', "{'v':'a'}", "");
+
+        pipeWithoutNotes();
+
+        awaitStatus("state, problem LIKE '%has no key%'", "running\t1");
+    }
+
+    @Test
+    void aMirrorOfThePreviousReleaseGetsItsNotesAndOffersNoLiveDocument() throws Exception {
+        begin("older");
+        Stream.of(1, 2).forEach(id -> document(topic, 'r', id, "{}", "true"));
+        pipeWithoutNotes();
         node.await("SELECT engine_full LIKE '%notes%' FROM system.tables WHERE name = 'older_queue'", "1");
         Stream.of(3, 4).forEach(id -> document(topic, 'c', id, "{}", "false"));
         awaitRows("_id", "1; 2; 3; 4");
