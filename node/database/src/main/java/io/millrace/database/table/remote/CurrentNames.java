@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableDefinition;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,19 +39,29 @@ public final class CurrentNames {
             latest = logged.confirmed(applied).catalog();
             confirmed = latest;
         }
-        QualifiedName name = new QualifiedName(table.database(), table.name());
+        return isReplaced(new QualifiedName(table.database(), table.name()), table.uuid(), applied, latest,
+                catalog.get());
+    }
+
+    /**
+     * Decides it from three catalogs.
+     *
+     * @param applied as the node had applied it when the query began
+     * @param latest with all statements that were logged before the query began
+     * @param now as the node has applied it by now
+     */
+    static boolean isReplaced(QualifiedName name, UUID table, Catalog applied, Catalog latest, Catalog now) {
         if (latest.attached(name).isEmpty() || namesIt(latest, name, table)) {
             return false;
         }
-        if (applied.byUuid(table.uuid()).isPresent()) {
+        if (applied.byUuid(table).isPresent()) {
             return namesIt(applied, name, table);
         }
         // The node has learnt of the table since the query began. It is replaced, unless it is even newer than the confirmed catalog.
-        Catalog now = catalog.get();
         return now.ddlIndex() <= latest.ddlIndex() || !namesIt(now, name, table);
     }
 
-    private static boolean namesIt(Catalog catalog, QualifiedName name, TableDefinition table) {
-        return catalog.attached(name).filter(known -> known.uuid().equals(table.uuid())).isPresent();
+    private static boolean namesIt(Catalog catalog, QualifiedName name, UUID table) {
+        return catalog.attached(name).filter(known -> known.uuid().equals(table)).isPresent();
     }
 }
