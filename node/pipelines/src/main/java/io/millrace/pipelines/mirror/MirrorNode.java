@@ -89,20 +89,24 @@ public record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServ
     /**
      * Runs {@code work} while this node holds the lease (a lock in ZooKeeper) of a mirror's Kafka table, so that only one node works on the
      * mirror at a time. If another node has the lease, or the lease is not granted within a short wait, nothing is run.
+     *
+     * @return whether it was run
      */
-    void withLease(UUID table, Runnable work) {
+    boolean withLease(UUID table, Runnable work) {
         Leases leases = new Leases(context().znodes(), context().ephemerals());
         String name = "mirror-" + table;
         if (leases.holder(name).filter(holder -> !holder.equals(services.storage().nodeName())).isPresent()) {
-            return; // contending for a lease that is taken would write a line to the log each time
+            return false; // contending for a lease that is taken would write a line to the log each time
         }
         try (Hold lease = leases.contend(name, services.storage().nodeName())) {
             var _ = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(50))
                     .await(Deadline.after(context().ticker(), LEASE_WAIT),
                             () -> lease.state() == HoldState.HELD || !lease.blockedBy().isEmpty(), () -> {});
-            if (lease.state() == HoldState.HELD) {
-                work.run();
+            if (lease.state() != HoldState.HELD) {
+                return false;
             }
+            work.run();
+            return true;
         }
     }
 }

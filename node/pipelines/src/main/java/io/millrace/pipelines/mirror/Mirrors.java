@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,6 +72,8 @@ public final class Mirrors {
     private final LiveTables tables;
     private final TableServices services;
     private final Map<UUID, List<Problem>> problems = new ConcurrentHashMap<>();
+    /** The problems that this node's last turn has found. They outlast another node's turn, so that each is logged only once. */
+    private final Map<UUID, List<Problem>> logged = new ConcurrentHashMap<>();
     /** The running task of each Kafka table. Only the thread {@code mirrors} uses this field and the next two. */
     private final Map<UUID, Task> running = new HashMap<>();
     private final Map<UUID, Deadline> nextAttempts = new HashMap<>();
@@ -137,9 +140,10 @@ public final class Mirrors {
         }
         running.values().removeIf(task -> !task.isAlive());
         nextAttempts.values().removeIf(Deadline::isPassed);
-        problems.keySet()
-                .removeIf(table -> !wanted.containsKey(table) && !nextAttempts.containsKey(table)
-                        && !running.containsKey(table));
+        Predicate<UUID> isIdle = table -> !wanted.containsKey(table) && !nextAttempts.containsKey(table)
+                && !running.containsKey(table);
+        problems.keySet().removeIf(isIdle);
+        logged.keySet().removeIf(isIdle);
         if (services.storage().rescue().isOn()) {
             return;
         }
@@ -208,7 +212,7 @@ public final class Mirrors {
     private void work(MirrorNode started, UUID table) {
         List<Problem> found = new ArrayList<>();
         try {
-            started.withLease(table, () -> {
+            boolean hasRun = started.withLease(table, () -> {
                 Catalog now = catalog.get();
                 now.byUuid(table)
                         .ifPresent(entry -> MirrorTables.statusViewOf(entry, now)
@@ -218,6 +222,10 @@ public final class Mirrors {
                                                         .add(new Problem(table.toString(), topic, text))),
                                         () -> new Follower(started, MirrorTables.require(entry, now)).follow()));
             });
+            if (!hasRun) {
+                problems.remove(table); // the holder of the lease reports them
+                return;
+            }
         } catch (RuntimeException e) {
             if (!(e instanceof UserException || e instanceof RetriableException)) {
                 LOG.debug("A mirror's task has failed", e);
@@ -225,8 +233,8 @@ public final class Mirrors {
             found.add(new Problem(table.toString(), "",
                     e instanceof UserException user ? user.describe() : e.toString()));
         }
-        List<Problem> before = Objects.requireNonNullElse(
-                found.isEmpty() ? problems.remove(table) : problems.put(table, List.copyOf(found)), List.of());
+        problems.compute(table, (_, _) -> found.isEmpty() ? null : List.copyOf(found));
+        List<Problem> before = Objects.requireNonNullElse(logged.put(table, List.copyOf(found)), List.of());
         found.stream()
                 .filter(problem -> !before.contains(problem) && !Thread.currentThread().isInterrupted())
                 .forEach(problem -> LOG.warn("The mirror of {} waits, and will try again: {}", problem.topic().isEmpty()

@@ -11,6 +11,7 @@ import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.pipelines.mirror.Mirrors;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Path;
@@ -29,19 +30,24 @@ import org.slf4j.LoggerFactory;
 @Tag("slow")
 final class MirrorLeaseIT {
     private final Logger logger = (Logger) LoggerFactory.getLogger(Ephemerals.class);
+    private final Logger problems = (Logger) LoggerFactory.getLogger(Mirrors.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
     void recordLog() {
         log.start();
-        logger.addAppender(log);
-        logger.setLevel(Level.INFO); // whatever test.logLevel says
+        for (Logger each : List.of(logger, problems)) {
+            each.addAppender(log);
+            each.setLevel(Level.INFO); // whatever test.logLevel says
+        }
     }
 
     @AfterEach
     void restoreLog() {
-        logger.setLevel(null);
-        logger.detachAppender(log);
+        for (Logger each : List.of(logger, problems)) {
+            each.setLevel(null);
+            each.detachAppender(log);
+        }
     }
 
     @Test
@@ -58,13 +64,8 @@ final class MirrorLeaseIT {
                 changes.pipe(node, table, "");
                 node.await("SELECT count() FROM " + table, "1");
             }
-            String name = "mirror-" + node.ask("SELECT uuid FROM system.tables WHERE name = 'leased_queue'");
 
-            try (Hold lease = new Leases(one.znodes(), ephemerals).contend(name, "another")) {
-                while (lease.state() != HoldState.HELD) { // the node may still have it
-                    Thread.sleep(20);
-                    ephemerals.round();
-                }
+            try (Hold _ = leaseOf("leased_queue", one, ephemerals)) {
                 int earlierLines = lines().size();
                 changes.send("leased", 'c', 2, "'a':1");
                 // While the other mirror follows two changes, the node has had time for this one.
@@ -78,6 +79,44 @@ final class MirrorLeaseIT {
             }
             node.await("SELECT count(), count(a) FROM leased", "2\t1");
         }
+    }
+
+    @Test
+    @Timeout(300)
+    void aProblemIsLoggedOnceAlthoughNodesTakeTurns(@TempDir Path own) throws Exception {
+        try (EmbeddedBroker broker = new EmbeddedBroker(Map.of());
+                ChangeTopics changes = new ChangeTopics(broker);
+                ShardedCluster one = ShardedCluster.of(own, "", 1);
+                Ephemerals ephemerals = new Ephemerals(one.znodes(), Duration.ofSeconds(1))) {
+            TestNode node = one.node("s1r1");
+            String failing = "SELECT count() FROM shop._status WHERE state = 'failing'";
+            broker.createTopic("shop.odd", 1);
+            changes.sendJson("shop.odd", "", "no change");
+            changes.flush();
+            node.run("CREATE DATABASE shop ENGINE = Debezium('" + broker.bootstrap() + "', 'shop.*')");
+            node.await(failing, "1");
+
+            try (Hold _ = leaseOf("_topics", one, ephemerals)) {
+                node.await(failing, "0"); // the holder of the lease reports it now
+            }
+            node.await(failing, "1");
+            broker.createTopic("shop.orders", 1);
+            changes.send("shop.orders", 'c', 1, "");
+            node.await("SELECT count() FROM shop._status", "2");
+
+            assertThat(lines()).filteredOn(line -> line.contains("topic shop.odd waits")).hasSize(1);
+        }
+    }
+
+    private static Hold leaseOf(String table, ShardedCluster cluster, Ephemerals ephemerals) throws Exception {
+        String name = "mirror-"
+                + cluster.node("s1r1").ask("SELECT uuid FROM system.tables WHERE name = '" + table + "'");
+        Hold lease = new Leases(cluster.znodes(), ephemerals).contend(name, "another");
+        while (lease.state() != HoldState.HELD) { // the node may still have it
+            Thread.sleep(20);
+            ephemerals.round();
+        }
+        return lease;
     }
 
     private List<String> lines() {
