@@ -161,8 +161,8 @@ final class FetchQueue implements AutoCloseable {
         }
     }
 
-    /** The received bytes of its parts stay for the next time, unless the table is dropped. */
-    void removeAll(TableReplica table, boolean isDropped) {
+    /** The received bytes of its parts are deleted, also if the table is only detached, because it may never want them again. */
+    void removeAll(TableReplica table) {
         List<Fetch> idle = new ArrayList<>();
         synchronized (this) {
             for (Fetch fetch : queue.values()) {
@@ -172,9 +172,7 @@ final class FetchQueue implements AutoCloseable {
             }
             queue.values().removeIf(fetch -> fetch.table() == table);
         }
-        if (isDropped) {
-            idle.forEach(fetch -> discardReceived(fetch.part().partId()));
-        }
+        idle.forEach(fetch -> discardReceived(fetch.part().partId()));
     }
 
     synchronized Optional<Fetch> find(PartId part) {

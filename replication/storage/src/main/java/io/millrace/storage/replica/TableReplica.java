@@ -553,7 +553,7 @@ public final class TableReplica {
             become(ReplicaPhase.CLOSED, isDropped ? "dropped" : "closed");
         }
         context.store().damageReports().forget(spec.tableId());
-        fetches.removeAll(this, isDropped);
+        fetches.removeAll(this);
         presence.leave();
         if (!isDropped) {
             inbox.keepWaiting();

@@ -21,6 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas step by step, with breaks of connection, network and disk at exact places. */
 final class TableReplicaTest {
@@ -207,8 +209,10 @@ final class TableReplicaTest {
         assertThat(received(b, part)).isZero();
     }
 
-    @Test
-    void whatCameOfAPartGoesWithItsTable() {
+    /** A detached table may never want the part again, and then nothing would remove its file while the node runs. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatCameOfAPartGoesWithItsTable(boolean isDropped) {
         ReplicaRig a = following(zooKeeper, "a");
         ReplicaRig b = following(zooKeeper, "b");
         b.fetchFrom(a);
@@ -218,7 +222,7 @@ final class TableReplicaTest {
         b.follow();
         b.fetch();
         assertThat(received(b, a.onlyPart())).isEqualTo(40);
-        b.table.close(true);
+        b.table.close(isDropped);
         assertThat(received(b, a.onlyPart())).isZero();
     }
 
