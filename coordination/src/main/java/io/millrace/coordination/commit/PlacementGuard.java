@@ -74,6 +74,10 @@ public final class PlacementGuard implements CommitGuard {
         Map<String, Map<TablePath, Integer>> headsByTable = new HashMap<>();
         heads.forEach((log, head) -> headsByTable.computeIfAbsent(head.value().incarnation(), _ -> new TreeMap<>())
                 .put(log, head.version()));
+        // The commit names only the first check that has failed. If the block must be routed again, the others are to be current too.
+        if (uses.keySet().stream().map(Placements::path).anyMatch(failed::contains)) {
+            uses.keySet().stream().filter(table -> !failed.contains(Placements.path(table))).forEach(placements::read);
+        }
         return opsBy(table -> failed.remove(Placements.path(table)) ? placements.read(table)
                 : placements.knownAt(table, headsByTable.getOrDefault(table.toString(), Map.of())));
     }

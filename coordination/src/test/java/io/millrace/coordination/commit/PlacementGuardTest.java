@@ -68,6 +68,23 @@ final class PlacementGuardTest extends MemoryCommitFixture {
         assertThat(log(TABLE)).isEmpty();
     }
 
+    /** A consumer pauses longer after each refusal, so it must not need one for each of its tables. */
+    @Test
+    void oneRefusalTeachesTheWriterAllPlacementsOfItsBlock() {
+        UUID second = new UUID(0, 2);
+        Placement moved = ON_FIRST.withSlots(List.of(0), "2");
+        other.multi(List.of(placements.create(second, ON_FIRST)));
+        PlacementGuard guard = guard(Optional.of(ON_FIRST), false);
+        guard.add(second, placements.read(second).map(Versioned::value), false);
+        changeTo(moved);
+        other.multi(List.of(Placements.write(second, moved, 0)));
+
+        assertThatThrownBy(() -> commit(guard)).isInstanceOf(StaleBlockException.class);
+
+        assertThat(placements.known(ID).map(Versioned::value)).contains(moved);
+        assertThat(placements.known(second).map(Versioned::value)).contains(moved);
+    }
+
     @Test
     void aWriterThatKnewOfNoPlacementLearnsOfTheFirstOneFromTheLogHead() {
         placements.delete(ID);

@@ -219,11 +219,17 @@ public final class ShardRouter {
     public boolean noteAway(String shard, Collection<Route> routes) {
         boolean wasAvoided = isAvoided(shard);
         avoided.put(shard, Deadline.after(storage.ticker(), AVOIDED));
-        // Only a commit checks a placement, and this block has not come that far.
-        return (!wasAvoided && routes.stream().allMatch(Route.Random.class::isInstance)) || routes.stream()
-                .anyMatch(route -> route instanceof Route.Placed placed
-                        && withKey(storage.placements().read(placed.table()))
-                                .filter(now -> now.slots().equals(placed.placement().slots()))
-                                .isEmpty());
+        boolean mayGoElsewhere = !wasAvoided && routes.stream().allMatch(Route.Random.class::isInstance);
+        // Only a commit checks a placement, and this block has not come that far. All are read, so that one more try is enough.
+        for (Route route : routes) {
+            mayGoElsewhere |= route instanceof Route.Placed placed && hasChanged(placed);
+        }
+        return mayGoElsewhere;
+    }
+
+    private boolean hasChanged(Route.Placed route) {
+        return withKey(storage.placements().read(route.table()))
+                .filter(now -> now.slots().equals(route.placement().slots()))
+                .isEmpty();
     }
 }
