@@ -56,6 +56,9 @@ record EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster c
                 cluster.bootstrap(), topic(number).topic(), options.queueSettings(), options.eventCount,
                 options.deadline);
         reading.prepare(sql);
+        if (number == 1) {
+            ProcessUsage.awaitWarmUp(node.process().pid(), options.deadline);
+        }
         ThreadUsage threads = new ThreadUsage(node.process().pid());
         threads.sample();
         Map<String, Double> threadsBefore = threads.secondsByName();

@@ -167,6 +167,9 @@ final class Pairwise {
             for (int i = 0; i < options.topicCount; i++) {
                 TopicReading reading = reading(name + round + "_" + i);
                 reading.prepare(sql);
+                if (i == 1) {
+                    ProcessUsage.awaitWarmUp(fresh.pid(), options.deadline);
+                }
                 ProcessUsage before = fresh.usage();
                 Arrivals arrivals = reading.read(sql, fresh::demandAlive);
                 double cpuSeconds = fresh.usage().cpuSeconds();

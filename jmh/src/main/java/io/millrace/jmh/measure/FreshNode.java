@@ -170,13 +170,9 @@ public final class FreshNode implements AutoCloseable {
         return process.usage();
     }
 
-    /** Waits for a second in which it takes less than a tenth of a core, so that its warm-up and its merges have ended. */
+    /** Waits for a second in which it takes less than a tenth of a core, so that its merges and compilations have ended. */
     public void awaitIdle(Duration timeout) throws IOException, InterruptedException {
-        Wait.until("the node is idle", timeout, Duration.ZERO, () -> {
-            double before = usage().cpuSeconds();
-            Thread.sleep(1000);
-            return usage().cpuSeconds() - before < 0.1;
-        });
+        ProcessUsage.awaitIdle(pid(), Duration.ofSeconds(1), timeout);
     }
 
     /** Makes the node collect all garbage, which stops it for a moment. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,23 @@ public record ProcessUsage(double cpuSeconds, long peakBytes) {
         Path process = Path.of("/proc", Long.toString(pid));
         return new ProcessUsage(cpuSeconds(Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1)),
                 peakBytes(Files.readString(process.resolve("status"), StandardCharsets.ISO_8859_1)));
+    }
+
+    /**
+     * Waits until a node has warmed up for queries, which it does once, within a few idle seconds after its first million rows. That takes
+     * more CPU time than five million small events, and would otherwise fall into some later measurement by chance.
+     */
+    public static void awaitWarmUp(long pid, Duration timeout) throws IOException, InterruptedException {
+        awaitIdle(pid, Duration.ofSeconds(5), timeout);
+    }
+
+    /** Waits for a span of time in which a node takes less than a tenth of a core. */
+    static void awaitIdle(long pid, Duration span, Duration timeout) throws IOException, InterruptedException {
+        Wait.until("the node is idle", timeout, Duration.ZERO, () -> {
+            double before = of(pid).cpuSeconds();
+            Thread.sleep(span);
+            return of(pid).cpuSeconds() - before < 0.1 * span.toSeconds();
+        });
     }
 
     /** The CPU seconds of each node. */
