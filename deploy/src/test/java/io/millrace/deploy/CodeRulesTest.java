@@ -30,7 +30,7 @@ final class CodeRulesTest {
     /** The keys are methods, or classes whose every method may decide by text. */
     private static final Map<String, String> ALLOWED_TEXT_DECISIONS = Map.ofEntries(
             // Another program gives only a text.
-            entry("MirrorDiagnosis.overwriting",
+            entry("MirrorDiagnosis.questionOfConsumer",
                     "the error of a consumer comes from other nodes as text, and has a constant of ours"),
             entry("ConfigFiles.withoutText", "the XML parser has one exception for all errors"),
             entry("TlsOptions.explainLast", "the JDK's TLS exceptions have no codes"),
