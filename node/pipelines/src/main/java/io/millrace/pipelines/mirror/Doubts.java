@@ -1,16 +1,23 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.formats.debezium.ChangeColumns;
 import io.millrace.formats.debezium.SourceLayout;
 import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.formats.debezium.SourceNotes.Doubt;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The reasons why a mirror that goes on may differ from its source, and the answers that it takes meanwhile. Pure. */
 public final class Doubts {
     private static final String UNTIL_SNAPSHOT = " Only a new snapshot is sure to make the rows equal.";
+
+    static final Doubt REPEATED_ROWS = new Doubt(
+            "The source table has no key, and a new snapshot has sent its rows again."
+                    + " The mirror has them once more, with " + ChangeColumns.OPERATION + " = 'r'.",
+            false);
 
     private Doubts() {}
 
@@ -37,7 +44,7 @@ public final class Doubts {
                     : newlyUnsent.contains(column) ? notes.doubting(unsent(column)) : notes;
         }
         if (answers.stream().anyMatch(answer -> answer.kind() == Answer.Kind.USE_KEY)) {
-            notes = notes.withoutDoubts(SourceNotes.NO_KEY::equals);
+            notes = notes.withoutDoubts(Set.of(SourceNotes.NO_KEY, REPEATED_ROWS)::contains);
         }
         for (Answer answer : answers) {
             notes = reasonAfter(answer, layout).map(Doubts::owed).map(notes::doubting).orElse(notes);

@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangePosition;
 import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.formats.debezium.SourceEvent.SnapshotBound.Mark;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.formats.debezium.SourceNotes.Flag;
@@ -16,12 +17,29 @@ record Snapshots(MirrorNode node, MirrorTables mirror, MirrorSettings now) {
     private static final long LEAST_PAUSE_MS = 1000;
 
     MirrorSettings after(SourceEvent.SnapshotBound bound, ChangePosition message) {
-        return switch (bound.mark()) {
-            case FIRST -> started(bound.at(message));
-            case LAST, AFTER -> ended(bound.at(message), now);
-            case LAST_OF_ALL -> ended(bound.at(message),
-                    isOfDocuments() ? now.noting(notes -> notes.withLastMark(message.timeMs())) : now);
+        ChangePosition at = bound.at(message);
+        MirrorSettings next = switch (bound.mark()) {
+            case FIRST -> started(at);
+            case LAST, AFTER -> ended(at, now);
+            case LAST_OF_ALL ->
+                ended(at, isOfDocuments() ? now.noting(notes -> notes.withLastMark(message.timeMs())) : now);
         };
+        return now.history().key().isEmpty() && followsOtherRows(bound.mark(), at)
+                ? next.noting(notes -> notes.doubting(Doubts.REPEATED_ROWS))
+                : next;
+    }
+
+    /**
+     * Whether this is the first mark of a snapshot, and the mirror had rows before it. That mark is the end if the table is the connector's
+     * first. The rows then tell by their place, unless the source has not changed since the snapshot before.
+     */
+    private boolean followsOtherRows(Mark mark, ChangePosition at) {
+        MirrorRows rows = new MirrorRows(node, mirror);
+        if (mark == Mark.FIRST) {
+            return rows.count(at.rowsBefore(), false) > 0;
+        }
+        return now.state().snapshot() == MirrorState.Snapshot.COMPLETE || (!at.hasPlaceOf(now.history().snapshotAt())
+                && rows.count(now.history().rowsBeforeSnapshot(at), false) > 0);
     }
 
     private boolean isOfDocuments() {

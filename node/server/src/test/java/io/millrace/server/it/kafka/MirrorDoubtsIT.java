@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sources whose messages could make a mirror differ without a word. It follows them, asks, or says why it may differ. */
 final class MirrorDoubtsIT {
@@ -220,6 +222,46 @@ final class MirrorDoubtsIT {
         send("", "v string, w string?", 'c', "{'v':'b','w':'new'}", "");
         awaitRows("v", "a; a; b");
         awaitStatus("state, length(problem)", "running\t0");
+    }
+
+    /** Sends one row for each mark to the topic of a table without a key. */
+    private void snapshotOfLog(long place, String marks) {
+        for (String mark : marks.split(" ")) {
+            send("", "v string", 'r', "{'v':'a'}", "'lsn':" + place + ",'snapshot':'" + mark + "',");
+        }
+    }
+
+    /** A source that has not changed gives its next snapshot the same place in its log. */
+    @ParameterizedTest
+    @CsvSource({"first_in_data_collection last, 200", "first last, 200", "first last, 100", "last, 200",
+        "first_in_data_collection true, 100"})
+    void aLogSaysThatANewSnapshotHasRepeatedItsRows(String marks, long place) throws Exception {
+        begin("again_" + marks.replace(' ', '_') + place);
+        snapshotOfLog(100, "first last");
+        pipe();
+        awaitStatus("snapshot, problem LIKE '%sent its rows again%'", "complete\t0");
+        answer("accept the rows as they are");
+        awaitStatus("length(problem)", "0");
+
+        snapshotOfLog(place, marks);
+
+        awaitRows("count()", String.valueOf(2 + marks.split(" ").length));
+        awaitStatus("state, problem LIKE '%sent its rows again%', length(answers)", "running\t1\t1");
+    }
+
+    @Test
+    void aLogWarnsOnceOfASnapshotThatFollowsItsChanges() throws Exception {
+        begin("streamed_log");
+        send("", "v string", 'c', "{'v':'a'}", "'lsn':100,");
+        pipe();
+        awaitRows("count()", "1");
+        snapshotOfLog(200, "first_in_data_collection");
+        awaitStatus("problem LIKE '%sent its rows again%'", "1");
+        answer("accept the rows as they are");
+
+        snapshotOfLog(200, "last");
+
+        awaitStatus("snapshot, length(problem)", "complete\t0");
     }
 
     @Test
