@@ -80,7 +80,8 @@ final class TableMovesIT {
             source.run("SYSTEM START MERGES altered");
             source.await("SELECT count() FROM system.mutations WHERE table = 'altered' AND NOT is_done", "0");
             assertThat(source.ask("SELECT count(), sum(v) FROM altered")).isEqualTo(left);
-            source.run("DROP TABLE altered");
+            // Without SYNC, the removal of the shard would wait for as long as UNDROP can bring the table back.
+            source.run("DROP TABLE altered SYNC");
             List<String> kept = expected.stream().filter(row -> !row.startsWith("altered")).toList();
 
             rebalance(cluster, "--remove", "02");
