@@ -145,14 +145,15 @@ final class TopicBatches implements AutoCloseable {
 
     /**
      * Returns the shard into which the consumer of a topic partition puts its rows, because the older rows belong there too. The result is
-     * empty if no consumer has taken the topic partition.
+     * empty if no consumer has taken the topic partition. A consumer in an emptied shard writes only through Distributed tables, so any shard
+     * can read for it, and the first one does.
      */
     private Optional<String> homeOf(LedgerState ledger) {
         Topology topology = services.storage().topologies().current();
         return topology.find(ledger.shard())
                 .or(() -> topology.shardOf(ledger.owner().split("/", 2)[0]))
-                .map(Shard::name)
-                .filter(topology.names()::contains);
+                .map(shard -> topology.find(shard.name()).orElse(topology.shards().getFirst()))
+                .map(Shard::name);
     }
 
     /**

@@ -83,13 +83,8 @@ final class LeavingShardJobsIT {
     void aJobThatReadsATopic() throws Exception {
         try (EmbeddedBroker broker = new EmbeddedBroker(Map.of());
                 KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
-            broker.createTopic("numbers", 4);
-            for (int n = 0; n < 20; n++) {
-                producer.send(new ProducerRecord<>("numbers", n % 4, "", String.valueOf(n).getBytes(UTF_8))).get();
-            }
-            staying.run("CREATE TABLE queue (n UInt32) ENGINE = Kafka('" + broker.bootstrap()
-                    + "', 'numbers', 'group', 'CSV') SETTINGS kafka_flush_interval_ms = 100",
-                    "CREATE MATERIALIZED VIEW live ORDER BY n AS SELECT n FROM queue");
+            createQueue(broker, producer);
+            staying.run("CREATE MATERIALIZED VIEW live ORDER BY n AS SELECT n FROM queue");
             staying.await("SELECT count() FROM cluster(default, default.live)", "20");
 
             startJob("CREATE MATERIALIZED VIEW populated ORDER BY n POPULATE AS SELECT n FROM queue");
@@ -97,6 +92,45 @@ final class LeavingShardJobsIT {
             removeShardAndCompare("live", "populated");
             staying.run("DROP TABLE queue SYNC");
         }
+    }
+
+    /** The nodes of a removed shard go on consuming until they are stopped, if the views write to Distributed tables. */
+    @Test
+    void jobsReadTheTopicPartitionsThatARemovedShardConsumes() throws Exception {
+        try (EmbeddedBroker broker = new EmbeddedBroker(Map.of());
+                KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
+            createQueue(broker, producer);
+            for (String table : List.of("live", "populated")) {
+                staying.run("CREATE TABLE " + table + " (n UInt32) ORDER BY n", "CREATE TABLE " + table + "_all AS "
+                        + table + " ENGINE = Distributed(default, default, " + table + ", n)");
+            }
+            staying.run("CREATE MATERIALIZED VIEW v TO live_all AS SELECT n FROM queue");
+            staying.await("SELECT count() FROM live_all", "20");
+            staying.run("SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+            staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+            leaving.await("SELECT sum(length(assignments.topic)) FROM system.kafka_consumers", "2");
+
+            assertThat(staying.ask("wait_for_job=0", "REPROCESS VIEW v PARTITION ALL")).isEmpty();
+            staying.await("SELECT DISTINCT status FROM system.jobs", "done");
+            assertThat(staying.ask("wait_for_job=0",
+                    "CREATE MATERIALIZED VIEW w TO populated_all POPULATE AS SELECT n FROM queue")).isEmpty();
+            staying.await("SELECT countIf(status = 'done') FROM system.jobs", "2");
+
+            for (String table : List.of("live", "populated")) {
+                staying.await("SELECT count(), uniqExact(n), sum(n) FROM " + table, "20\t20\t190");
+            }
+            staying.run("DROP TABLE queue SYNC");
+        }
+    }
+
+    /** Its topic has 20 numbers in four partitions. */
+    private void createQueue(EmbeddedBroker broker, KafkaProducer<String, byte[]> producer) throws Exception {
+        broker.createTopic("numbers", 4);
+        for (int n = 0; n < 20; n++) {
+            producer.send(new ProducerRecord<>("numbers", n % 4, "", String.valueOf(n).getBytes(UTF_8))).get();
+        }
+        staying.run("CREATE TABLE queue (n UInt32) ENGINE = Kafka('" + broker.bootstrap()
+                + "', 'numbers', 'group', 'CSV') SETTINGS kafka_flush_interval_ms = 100");
     }
 
     @Test
