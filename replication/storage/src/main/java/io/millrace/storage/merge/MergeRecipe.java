@@ -36,6 +36,11 @@ public interface MergeRecipe {
         return new DerivedRecipe(this, layout(), extraRule);
     }
 
+    /** The recipe for a mutation that starts now. It leaves out a rule for whose {@link #confirm confirmation} the mutation would wait. */
+    default MergeRecipe forMutation() {
+        return this;
+    }
+
     /** Throws if the rule no longer holds. Called before each try to commit the result, after the structure version was read. */
     default void confirm() {}
 

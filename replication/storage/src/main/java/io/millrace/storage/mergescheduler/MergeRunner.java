@@ -85,7 +85,7 @@ final class MergeRunner {
 
     /** Rewrites one part, with the mutations that it lacks up to this one. */
     Outcome mutate(PartId part, long lastMutationId, Allowance allowance) {
-        return run(RunningMerge.Reason.MUTATION, List.of(part), recipes.get(), lastMutationId, allowance);
+        return run(RunningMerge.Reason.MUTATION, List.of(part), recipes.get().forMutation(), lastMutationId, allowance);
     }
 
     private Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRecipe recipe, long lastMutationId,

@@ -130,6 +130,18 @@ final class ExpiringTable {
             return plain.mutator();
         }
 
+        /** A shard that was away gets to the end of the DDL log only after the mutations that came before an ALTER. */
+        @Override
+        public MergeRecipe forMutation() {
+            try {
+                var _ = node.catalog().require();
+                return this;
+            } catch (RetriableException e) {
+                LOG.debug("A mutation of {} leaves the TTL for later: {}", entry.name(), e.getMessage());
+                return plain;
+            }
+        }
+
         @Override
         public void confirm() {
             confirmation.run();

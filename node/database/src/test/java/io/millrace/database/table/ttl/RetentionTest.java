@@ -364,18 +364,39 @@ final class RetentionTest {
     void aPartIsNotDroppedWhileAnUpdateOfItsTimeIsPending() {
         create("", "TTL d + INTERVAL 1 DAY", "");
         insertAt(100);
+        atStep.put(MutationFailpoints.AFTER_SEARCH, () -> roundAt(2 * DAY));
+        updateTimes("d + INTERVAL 9 DAY");
+        assertThat(roundAt(2 * DAY)).isEqualTo(1);
+        assertThat(roundAt(11 * DAY)).isZero();
+    }
+
+    /** A shard that was away applies an ALTER only after its earlier mutations, so those must not wait for the end of the DDL log. */
+    @Test
+    @Timeout(30)
+    void aLaggingNodeFinishesAMutationAndLeavesTheTtlForLater() {
+        create("", "TTL d", "");
+        insertAt(10, 1000);
+        String statement = "ALTER TABLE default.t MODIFY TTL d + 100";
+        long index = logElsewhere(statement);
+        nowSeconds = 20;
+
+        updateTimes("d + 1");
+
+        assertThat(value("sum(toUInt32(d))")).isEqualTo("1012");
+        apply(statement, index);
+        assertThat(roundAt(111)).isEqualTo(1);
+    }
+
+    /** Returns when all parts have the new values. */
+    private void updateTimes(String value) {
         MutationPlanner planner = new MutationPlanner(table(),
                 replicas.find(table().uuid()).orElseThrow().storage().layout(), Set.of("k"),
                 TableFixture.CONTEXTS.get(), tables);
-        planner.update(Optional.empty(),
-                List.of(new AlterAction.Assignment("d", SqlParser.parseExpression("d + INTERVAL 9 DAY"))),
+        planner.update(Optional.empty(), List.of(new AlterAction.Assignment("d", SqlParser.parseExpression(value))),
                 SqlParser.parseExpression("1"));
-        atStep.put(MutationFailpoints.AFTER_SEARCH, () -> roundAt(2 * DAY));
         TableMutations mutations = tableMerges().mutations();
         mutations.await(mutations.submit(new MutationCommand(List.of("UPDATE"), List.of(), table().schemaVersion(),
                 false, planner.program((_, _, _) -> {})), TIMEOUT), 1);
-        assertThat(roundAt(2 * DAY)).isEqualTo(1);
-        assertThat(roundAt(11 * DAY)).isZero();
     }
 
     @ParameterizedTest
