@@ -1,13 +1,16 @@
 package io.millrace.clustertests.simulation;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.DroppedTable;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.clustertests.history.Call;
 import io.millrace.clustertests.history.RecordedView;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The DDL and the jobs that operators send. A method that needs a table of some kind gets one that its operator has taken. */
 record DefinitionStatements(World world, StatementClient client, WorldTables tables, Dice dice) {
@@ -140,18 +143,23 @@ record DefinitionStatements(World world, StatementClient client, WorldTables tab
         tables.closedCount--;
     }
 
-    /** Empty if the DROP has deleted it at once, as a node with a full disk does. */
+    /** Empty if it was deleted before a try has succeeded: at once by a node with a full disk, or later because its time was over. */
     private Optional<Call> undrop(StatementKind kind, String name) {
         client.pause(10, 1_500);
-        Optional<UUID> kept = client.currentCatalog(client::anyNode)
-                .dropped()
-                .stream()
-                .map(DroppedTable::table)
+        Optional<UUID> kept = droppedTables(client.currentCatalog(client::anyNode))
                 .filter(table -> table.name().name().equals(name))
                 .map(TableEntry::uuid)
                 .reduce((_, later) -> later);
-        return kept.map(uuid -> client.until(kind, "UNDROP TABLE " + name + " UUID '" + uuid + "'",
-                catalog -> StatementClient.entry(catalog, name).isPresent()));
+        AtomicBoolean isDeleted = new AtomicBoolean();
+        return kept.map(uuid -> client.until(kind, "UNDROP TABLE " + name + " UUID '" + uuid + "'", catalog -> {
+            boolean isBack = StatementClient.entry(catalog, name).isPresent();
+            isDeleted.set(!isBack && droppedTables(catalog).map(TableEntry::uuid).noneMatch(uuid::equals));
+            return isBack || isDeleted.get();
+        })).filter(_ -> !isDeleted.get());
+    }
+
+    private static Stream<TableEntry> droppedTables(Catalog catalog) {
+        return catalog.dropped().stream().map(DroppedTable::table);
     }
 
     /** Renames it, and gives it its name back. */
