@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.FieldRefEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,12 +20,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks two rules of CONTRIBUTING.md in the byte code of the product: no decision by text, and no argument that travels in a
- * {@code ScopedValue}. Each exception is listed here with its reason. An entry that is no longer needed fails the test too.
+ * Checks three rules of CONTRIBUTING.md in the byte code of the product: no decision by text, no argument that travels in a
+ * {@code ScopedValue}, and no use of Kafka's time of day. Each exception is listed here with its reason. An entry that is no longer needed
+ * fails the test too.
  */
 final class CodeRulesTest {
     /** The keys are methods, or classes whose every method may decide by text. */
@@ -99,6 +102,20 @@ final class CodeRulesTest {
     void hasAScopedValueOnlyWhereAReasonIsListed() {
         assertThat(product.stream().flatMap(CodeRulesTest::scopedValuesIn))
                 .containsExactlyInAnyOrderElementsOf(ALLOWED_SCOPED_VALUES.keySet());
+    }
+
+    /** The demo's broker is Kafka itself, and stamps messages. */
+    @Test
+    void runsKafkasNetworkCodeOnASteadyClock() {
+        assertThat(product.stream().filter(CodeRulesTest::readsKafkasTimeOfDay))
+                .map(type -> type.thisClass().asSymbol().displayName())
+                .containsExactlyInAnyOrder("SteadyTime", "Broker");
+    }
+
+    private static boolean readsKafkasTimeOfDay(ClassModel type) {
+        return StreamSupport.stream(type.constantPool().spliterator(), false)
+                .anyMatch(entry -> entry instanceof FieldRefEntry field && field.name().equalsString("SYSTEM")
+                        && field.owner().asInternalName().equals("org/apache/kafka/common/utils/Time"));
     }
 
     @Test

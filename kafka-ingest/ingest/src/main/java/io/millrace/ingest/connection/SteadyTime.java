@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /** Kafka's time for network code that we run ourselves. It starts at the time of day, but does not follow when that is set. */
-final class SteadyTime implements Time {
+public final class SteadyTime implements Time {
     private final long startMs = Time.SYSTEM.milliseconds();
     private final long startNs = nanoseconds();
 

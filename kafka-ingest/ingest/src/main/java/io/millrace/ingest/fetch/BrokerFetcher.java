@@ -2,6 +2,7 @@ package io.millrace.ingest.fetch;
 
 import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.connection.RefusedAnswers;
+import io.millrace.ingest.connection.SteadyTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -85,11 +86,11 @@ public final class BrokerFetcher implements AutoCloseable {
 
     /** Connects when the first topic partition is to be read. */
     public BrokerFetcher(ConsumerConfig config, SideChannel side) {
-        this(config, new TopicMetadata(config, log(config), side));
+        this(config, new TopicMetadata(config, log(config), side), new SteadyTime());
     }
 
-    private BrokerFetcher(ConsumerConfig config, TopicMetadata metadata) {
-        this(config, metadata, memory -> FetchNetwork.open(config, metadata, memory, log(config)), Time.SYSTEM);
+    private BrokerFetcher(ConsumerConfig config, TopicMetadata metadata, Time time) {
+        this(config, metadata, memory -> FetchNetwork.open(config, metadata, memory, time, log(config)), time);
     }
 
     BrokerFetcher(ConsumerConfig config, TopicMetadata metadata, Function<AnswerMemory, FetchNetwork> networks,

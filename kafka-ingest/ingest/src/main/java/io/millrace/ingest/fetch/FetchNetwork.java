@@ -24,14 +24,15 @@ record FetchNetwork(KafkaClient client, ApiVersions versions, Metrics metrics,
         @Nullable Selector selector) implements AutoCloseable {
     private static final int MAX_IN_FLIGHT = 100;
 
-    static FetchNetwork open(ConsumerConfig config, TopicMetadata metadata, AnswerMemory memory, LogContext log) {
+    static FetchNetwork open(ConsumerConfig config, TopicMetadata metadata, AnswerMemory memory, Time time,
+            LogContext log) {
         ApiVersions versions = new ApiVersions();
         Metrics metrics = new Metrics();
         // The memory has the table's own limit.
         Selector selector = new Selector(AnswerLimit.MAX_BYTES,
                 config.getLong(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG), metrics,
-                Time.SYSTEM, "consumer", Map.of(), true, false,
-                ClientUtils.createChannelBuilder(config, Time.SYSTEM, log), memory, log);
+                time, "consumer", Map.of(), true, false,
+                ClientUtils.createChannelBuilder(config, time, log), memory, log);
         return new FetchNetwork(
                 new NetworkClient(selector, metadata, config.getString(ConsumerConfig.CLIENT_ID_CONFIG), MAX_IN_FLIGHT,
                         config.getLong(ConsumerConfig.RECONNECT_BACKOFF_MS_CONFIG),
@@ -40,7 +41,7 @@ record FetchNetwork(KafkaClient client, ApiVersions versions, Metrics metrics,
                         config.getInt(ConsumerConfig.RECEIVE_BUFFER_CONFIG),
                         config.getInt(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG),
                         config.getLong(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG),
-                        config.getLong(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG), Time.SYSTEM, true,
+                        config.getLong(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG), time, true,
                         versions, log,
                         config.getLong(CommonClientConfigs.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG),
                         MetadataRecoveryStrategy
