@@ -36,7 +36,7 @@ public interface MergeRecipe {
         return new DerivedRecipe(this, layout(), extraRule);
     }
 
-    /** The recipe for a mutation that starts now. It leaves out a rule for whose {@link #confirm confirmation} the mutation would wait. */
+    /** The recipe for a mutation that starts now. It leaves out the TTL if this node could not {@link #confirm} it now. */
     default MergeRecipe forMutation() {
         return this;
     }

@@ -8,7 +8,8 @@
  * <li>checks that this node has applied the whole DDL log, and that the TTL is still the same,</li>
  * <li>commits under that version.</li>
  * </ol>
- * A statement that changes a TTL is logged, and then raises all structure versions of the table.
+ * A statement that changes a TTL is logged, and then raises all structure versions of the table. A mutation applies the TTL too,
+ * unless its node is behind in the DDL log when it starts a part. It could then wait in step 2 for an ALTER that waits for the mutation.
  *
  * <h2>Guarantees</h2>
  * Once such a statement has answered, no node deletes by the old rule: its step 2 sees the statement, or its step 3 fails.
