@@ -86,7 +86,9 @@ final class Host implements AutoCloseable {
                 macros: {broker: "%s"}
                 """.formatted(name(), disk.resolve("data"), name(), runsZooKeeper ? "server_id: " + number : "",
                 ofEach(each -> "{host: host" + each + "}"), bootstrap()));
-        List<String> command = new ArrayList<>(List.of("env", "LD_PRELOAD=" + FAKETIME,
+        // To fake the times of files, the library takes a semaphore that a node shares with its ZooKeeper server. If the server were
+        // killed while it holds that, the node would hang at its next look at a file.
+        List<String> command = new ArrayList<>(List.of("env", "LD_PRELOAD=" + FAKETIME, "NO_FAKE_STAT=1",
                 "FAKETIME_TIMESTAMP_FILE=" + directory.resolve("clock"),
                 "FAKETIME_CACHE_DURATION=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"));
         command.addAll(distribution.command(512, false, List.of(), distribution.nodeMain(),
