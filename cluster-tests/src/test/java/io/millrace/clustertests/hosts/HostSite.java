@@ -144,6 +144,8 @@ final class HostSite implements Testbed, AutoCloseable {
     @Override
     public ChildProcess program(String name, List<String> command) {
         ChildProcess program = new ChildProcess(name, command, directory.resolve(name + ".out"));
+        // The hosts end with this process by themselves, but these programs would outlive a run that is interrupted.
+        Runtime.getRuntime().addShutdownHook(new Thread(program::abandon, "abandon-" + name));
         opened.push(() -> {
             if (program.isAlive()) {
                 program.stop(STOP_TIMEOUT);

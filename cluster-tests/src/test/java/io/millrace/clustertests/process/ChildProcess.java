@@ -126,7 +126,7 @@ public final class ChildProcess {
     }
 
     /** SIGKILL without waiting; it cannot be started again. */
-    synchronized void abandon() {
+    public synchronized void abandon() {
         closed = true;
         if (process != null) {
             process.destroyForcibly();
