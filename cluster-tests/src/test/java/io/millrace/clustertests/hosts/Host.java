@@ -86,8 +86,8 @@ final class Host implements AutoCloseable {
                 macros: {broker: "%s"}
                 """.formatted(name(), disk.resolve("data"), name(), runsZooKeeper ? "server_id: " + number : "",
                 ofEach(each -> "{host: host" + each + "}"), bootstrap()));
-        // To fake the times of files, the library takes a semaphore that a node shares with its ZooKeeper server. If the server were
-        // killed while it holds that, the node would hang at its next look at a file.
+        // NO_FAKE_STAT leaves the times of files real. To fake them, libfaketime takes a semaphore that a node shares with its
+        // ZooKeeper server. A server that was killed while it held the semaphore would leave the node hanging.
         List<String> command = new ArrayList<>(List.of("env", "LD_PRELOAD=" + FAKETIME, "NO_FAKE_STAT=1",
                 "FAKETIME_TIMESTAMP_FILE=" + directory.resolve("clock"),
                 "FAKETIME_CACHE_DURATION=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"));
