@@ -79,6 +79,8 @@
                 <include>**/memory/**</include>
                 <include>**/mock/**</include>
                 <include>**/EmbeddedBroker.class</include>
+                <include>**/OldBroker.class</include>
+                <include>**/OldBroker$*.class</include>
                 <include>**/PackedValues.class</include>
               </includes>
             </configuration>

@@ -28,7 +28,11 @@ import org.apache.kafka.common.requests.ResponseHeader;
  * A relay before a real broker that makes it as old as a test wants: clients are told of older versions of requests only, so both
  * sides speak those. The broker must advertise {@link #port}.
  */
-final class OldBroker implements AutoCloseable {
+public final class OldBroker implements AutoCloseable {
+    /** The versions of Kafka before 2.8, whose topics have no ids. */
+    public static final Map<ApiKeys, Integer> BEFORE_2_8 = Map.of(ApiKeys.METADATA, 9, ApiKeys.FETCH, 11,
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS, -1, ApiKeys.PRODUCE, 8);
+
     private final int port;
     private final ServerSocket server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -36,16 +40,16 @@ final class OldBroker implements AutoCloseable {
     private volatile int leastWaitMs;
     private volatile Map<ApiKeys, Integer> newest = Map.of();
 
-    OldBroker() throws IOException {
+    public OldBroker() throws IOException {
         this.port = EmbeddedBroker.freePort();
         this.server = new ServerSocket(port, 50, InetAddress.getByName("localhost"));
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
-    void startBefore(EmbeddedBroker broker) {
+    public void startBefore(EmbeddedBroker broker) {
         startBefore(Integer.parseInt(broker.bootstrap().substring(broker.bootstrap().indexOf(':') + 1)));
     }
 
@@ -55,7 +59,7 @@ final class OldBroker implements AutoCloseable {
     }
 
     /** From now on these are the newest versions; a request of version -1 is not known. Clients have to connect again. */
-    void become(Map<ApiKeys, Integer> versions) {
+    public void become(Map<ApiKeys, Integer> versions) {
         newest = versions;
         open.forEach(OldBroker::hangUp);
     }

@@ -32,10 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers of before Kafka 2.8 and 2.3, as far as what they know of requests makes them so. */
 final class OldBrokersIT extends BrokerFixture {
-    /** Topics have no ids. */
-    private static final Map<ApiKeys, Integer> BEFORE_2_8 = Map.of(ApiKeys.METADATA, 9, ApiKeys.FETCH, 11,
-            ApiKeys.DESCRIBE_TOPIC_PARTITIONS, -1, ApiKeys.PRODUCE, 8);
-    /** And members of groups no names. */
+    /** Topics have no ids, and members of groups no names. */
     private static final Map<ApiKeys, Integer> BEFORE_2_3 = Map.of(ApiKeys.METADATA, 7, ApiKeys.FETCH, 10,
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS, -1, ApiKeys.JOIN_GROUP, 4, ApiKeys.SYNC_GROUP, 2, ApiKeys.HEARTBEAT, 2,
             ApiKeys.LEAVE_GROUP, 2, ApiKeys.OFFSET_COMMIT, 6, ApiKeys.PRODUCE, 7);
@@ -96,7 +93,7 @@ final class OldBrokersIT extends BrokerFixture {
 
     @Test
     void anUpgradeThatGivesTopicsIdsRepeatsNothing() throws Exception {
-        old.become(BEFORE_2_8);
+        old.become(OldBroker.BEFORE_2_8);
         produce(2, 0, 20);
         KafkaTableConsumer table = start();
         await(() -> store.rowCount() >= 20);
@@ -118,7 +115,7 @@ final class OldBrokersIT extends BrokerFixture {
         KafkaTableConsumer table = start();
         await(() -> store.rowCount() >= 20);
         String topicId = node.ledger(group, topic, 0).topicId();
-        old.become(BEFORE_2_8);
+        old.become(OldBroker.BEFORE_2_8);
         produce(2, 20, 20);
         await(() -> store.rowCount() >= 40);
         table.stop(WAIT, Departure.LEAVE);

@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 final class GuaranteeChecks {
     static final String SETTINGS_QUERY = "SELECT name, value FROM system.settings"
             + " WHERE name IN ('exactly_once', 'insert_quorum', 'async_insert', 'wait_for_async_insert')";
-    static final String TOPICS_QUERY = "SELECT DISTINCT topic FROM system.kafka_ledger WHERE topic_id = '' AND consumed > 0"
-            + " ORDER BY topic";
+    /** A ledger has Kafka's text for an id of zeros if the brokers give none. */
+    static final String TOPICS_QUERY = "SELECT DISTINCT topic FROM system.kafka_ledger"
+            + " WHERE topic_id = 'AAAAAAAAAAAAAAAAAAAAAA' AND consumed > 0 ORDER BY topic";
 
     private GuaranteeChecks() {}
 
