@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         step: [tests, backlog, monitoring, merges, packages, exactly-once, power, simulate, mutants, cells, shards, jobs, repeats, mirrors, backups, cold,
-          soak, upgrades, coverage]
+          soak, upgrades, regressions, coverage]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     # As in ci.yml. The tests of the image and the packages also need --privileged, for namespaces and mounts.
