@@ -47,8 +47,11 @@ final class PartInbox {
         damaged.add(part);
     }
 
-    /** @return how many became local. The others stay here */
-    int takeArrived() {
+    /**
+     * @param onTaken gets each part that has left the inbox
+     * @return how many became local. The others stay here
+     */
+    int takeArrived(Consumer<PartId> onTaken) {
         List<Arrived> fetched = new ArrayList<>();
         for (Arrived each = arrived.poll(); each != null; each = arrived.poll()) {
             fetched.add(each);
@@ -68,6 +71,7 @@ final class PartInbox {
         if (!taken.isEmpty()) {
             commit(change, taken, arrived); // as long as the disk is full they stay fetched
         }
+        taken.forEach(each -> onTaken.accept(each.part().partId()));
         taken.stream().mapToLong(Arrived::loggedAtMs).filter(ms -> ms >= 0).forEach(onVisible);
         return taken.size();
     }

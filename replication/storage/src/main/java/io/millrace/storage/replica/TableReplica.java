@@ -320,7 +320,8 @@ public final class TableReplica {
         pace.setIdle(false);
         List<OwnEntries.Offer> offers = own.take(state.progress().appliedIndex());
         try {
-            int done = inbox.takeArrived()
+            // A clone also queues the parts that have been fetched and still wait in the inbox.
+            int done = inbox.takeArrived(part -> fetches.remove(this, part))
                     + inbox.takeDamaged(lost -> fetches.add(this, lost.fact(), lost.origin(), -1));
             standing.foreignLog().filter(_ -> phase.next().contains(ReplicaPhase.GONE)).ifPresent(this::giveUp);
             switch (phase) {
@@ -391,11 +392,6 @@ public final class TableReplica {
         standing.setAwaitsPeer(appliedIndex != TableLog.START && log.firstKeptIndex() > appliedIndex + 1);
         noteOlderDisk(published.get().appliedIndex());
         firstFill.join(this::settledEnd);
-        // The store may still show the bytes of a part that arrived while the table was being closed. They are about to be deleted.
-        state.partSet()
-                .stream()
-                .filter(part -> part.state() == PartState.KNOWN)
-                .forEach(part -> fetches.add(this, part.fact(), part.origin(), -1));
         requeueKnown();
         become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
         return 1;
@@ -427,14 +423,15 @@ public final class TableReplica {
     }
 
     private void requeueKnown() {
-        state.partSet().forEach(part -> queueUnlessHere(part.fact(), part.origin(), -1));
+        state.partSet().forEach(part -> queueUnlessLocal(part.fact(), part.origin(), -1));
     }
 
-    private void queueUnlessHere(PartFact fact, String origin, long loggedAtMs) {
-        Optional<StoredPart> here = context.store().retain(fact.partId());
-        if (here.isPresent()) {
-            here.get().release();
-        } else {
+    /**
+     * The part's record decides, and not the store, which also has bytes that are about to be deleted: a copy that a repair has borrowed,
+     * or a part that arrived while the table was being closed.
+     */
+    private void queueUnlessLocal(PartFact fact, String origin, long loggedAtMs) {
+        if (storage.index().find(fact.partId()).filter(part -> part.state() == PartState.KNOWN).isPresent()) {
             fetches.add(this, fact, origin, loggedAtMs);
         }
     }
@@ -516,7 +513,7 @@ public final class TableReplica {
         application.lost().forEach(losses::applied);
         context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
         application.removed().forEach(part -> fetches.remove(this, part));
-        application.added().forEach(added -> queueUnlessHere(added.fact(), added.origin(), added.loggedAtMs()));
+        application.added().forEach(added -> queueUnlessLocal(added.fact(), added.origin(), added.loggedAtMs()));
     }
 
     private int cloneState() {

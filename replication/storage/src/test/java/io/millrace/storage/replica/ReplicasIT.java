@@ -11,6 +11,7 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.store.PartState;
+import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
 import java.io.IOException;
@@ -19,11 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two or three replicas in one process: what one inserts the others get, byte for byte. */
 @Timeout(300)
@@ -107,6 +111,40 @@ final class ReplicasIT {
                 insert(c, onC, 300, 1);
                 await(() -> onA.storage().rowCount() == 301);
             }
+        }
+    }
+
+    /** A repair borrows what other replicas have in the blocks of its part, which may be the result of another's repair. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPartIsFetchedAlthoughItWasBorrowedWhenTheReplicaLearntOfIt(boolean isCloned) throws IOException {
+        Semaphore reading = new Semaphore(1);
+        Failpoints gate = name -> {
+            if (name.equals(ReplicaFailpoints.BEFORE_READ)) {
+                reading.acquireUninterruptibly();
+                reading.release();
+            }
+        };
+        try (TestNode a = node("a"); TestNode b = new TestNode(zooKeeper, "b", dir.resolve("b"), gate)) {
+            TableReplica onA = a.open();
+            TableReplica onB = b.open();
+            reading.acquireUninterruptibly();
+            StoredPart borrowed;
+            try {
+                await(reading::hasQueuedThreads);
+                insert(a, onA, 0, 100);
+                borrowed = onB.copies().borrow(onA.storage().partSet().getFirst().fact());
+                insert(a, onA, 100, 1);
+                if (isCloned) {
+                    onA.log().truncateBelow(onA.view().appliedIndex());
+                }
+            } finally {
+                reading.release();
+            }
+            await(() -> onB.storage().rowCount() == 1);
+            borrowed.release();
+
+            await(() -> onB.storage().rowCount() == 101 && b.replicas.fetches().isEmpty());
         }
     }
 
