@@ -244,6 +244,11 @@ record Mutant(String name, String breaks, List<Edit> edits) {
         }
     }
 
+    /** Whether the product itself has a violation in this seed's world, so that one with the mutant shows nothing. */
+    boolean failsUnchanged(long seed, Plan.Size size) {
+        return new World(seed, sizeFor(size), false).run().violation() != null;
+    }
+
     /** Only worlds with SQL reach the code of jobs, statements and views. */
     private Plan.Size sizeFor(Plan.Size wanted) {
         return name.startsWith("job-") ? Plan.Size.JOBS

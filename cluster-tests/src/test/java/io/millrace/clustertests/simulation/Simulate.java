@@ -151,6 +151,10 @@ public final class Simulate {
             } else if (caught[0] == null) {
                 missed++;
                 System.out.printf(Locale.ROOT, "%-32s NOT CAUGHT in %s runs, %.1f s%n", name, caught[3], seconds);
+            } else if (mutant.failsUnchanged(Long.parseLong(caught[2]), size)) {
+                missed++;
+                System.out.printf(Locale.ROOT, "%-32s NOT JUDGED, seed %s also fails without the mutant: %s%n", name,
+                        caught[2], caught[4]);
             } else {
                 String message = String.valueOf(caught[4]);
                 System.out.printf(Locale.ROOT, "%-32s caught by %s (%s) at seed %s after %s runs, %.1f s: %s%n", name,
