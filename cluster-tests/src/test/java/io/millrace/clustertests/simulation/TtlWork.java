@@ -25,8 +25,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,6 +56,8 @@ final class TtlWork {
     /** A merge names its result just before it applies its rule. */
     private final Map<Fibers.Fiber, PartId> lastNamed = new HashMap<>();
     private final Map<PartId, List<Long>> keptIds = new HashMap<>();
+    /** The rows that a rule in force has removed in a merge, by the path of their table. */
+    private final Map<String, Set<Message>> expired = new HashMap<>();
     private int version;
     private int acknowledgedVersion;
     private long nowId;
@@ -202,7 +206,10 @@ final class TtlWork {
         }
     }
 
-    /** Judges a logged merge, and returns the rows that its result must have. A repair may bring back rows that an older rule removed. */
+    /**
+     * Judges a logged merge, and returns the rows that its result must have. A repair may bring back rows that an older rule removed. A
+     * repair of its result may lack them again, because another replica's ancestors can be from after that rule.
+     */
     List<Message> rowsOf(TableModel model, PartId result, List<TableModel.Part> sources) {
         if (!keptIds.containsKey(result)) {
             return sources.getFirst().rows(); // repaired from Kafka, without a merge
@@ -213,8 +220,14 @@ final class TtlWork {
                 .flatMap(insert -> model.ever(insert).rows().stream())
                 .filter(row -> ids.remove(Long.valueOf(row.id())))
                 .toList();
-        requireExpired(model,
-                sources.stream().flatMap(part -> part.rows().stream()).filter(row -> !kept.contains(row)));
+        List<Message> removed = sources.stream()
+                .flatMap(part -> part.rows().stream())
+                .filter(row -> !kept.contains(row))
+                .toList();
+        Set<Message> expiredBefore = expired.computeIfAbsent(model.path(), _ -> new HashSet<>());
+        boolean mayBeRepair = sources.size() == 1;
+        requireExpired(model, removed.stream().filter(row -> !(mayBeRepair && expiredBefore.contains(row))));
+        expiredBefore.addAll(removed);
         return kept;
     }
 
