@@ -168,8 +168,10 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                 of("old-ttl-commits",
                         "a change of the TTL does not stop merges and drops that have checked the old one",
                         edit(MERGING + "TableMerges", "revokeConfirmations", MutantAdvice.Skip.class)),
+                // Such a block has also missed a DDL statement, so the commit's check of its plan would refuse it too.
                 of("job-old-views-commit", "a block commits although a job's view has come since it ran the views",
-                        edit(COMMIT + "ViewsGuard", "isStale", MutantAdvice.Skip.class)),
+                        edit(COMMIT + "ViewsGuard", "isStale", MutantAdvice.Skip.class),
+                        edit("io.millrace.catalog.definition.RowFlow", "isSameIn", MutantAdvice.AlwaysTrue.class)),
                 of("job-without-freeze", "writers add rows to a log that a job has frozen",
                         edit(MARKS, "isFrozen", MutantAdvice.Skip.class)),
                 of("job-merge-spans-cursor", "a merge mixes rows that a job has read with others",
