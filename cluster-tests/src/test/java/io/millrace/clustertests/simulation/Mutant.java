@@ -152,7 +152,7 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                 of("lost-with-sources", "sources on the replicas are not looked for",
                         edit(RECOVERY + "RepairPlan", "contains", MutantAdvice.Skip.class)),
                 of("lost-hash-stays", "a lost INSERT still counts as a duplicate",
-                        edit(COMMIT + "DroppedBlocks", "forgetPart", MutantAdvice.Skip.class)),
+                        edit(COMMIT + "DroppedBlocks", "forgetLostPart", MutantAdvice.Skip.class)),
                 of("lost-twice", "a source is declared lost again",
                         edit(RECOVERY + "PartHistory", "isDeclaredLost", MutantAdvice.Skip.class)),
                 of("half-a-clone-answers", "a new replica answers before it has the parts",
