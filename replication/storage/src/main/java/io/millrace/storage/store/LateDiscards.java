@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the deletions of prepared parts that have failed after their replica was closed, as on a full disk. An insert may write such a part
- * after the table was attached again, so the new replica does not know it. Any thread.
+ * Keeps the removals of parts that have failed, as on a full disk, and that no replica would try again. One kind is a prepared part of a
+ * closed replica: an insert may write it after the table was attached again, so the new replica does not know it. The other is a part
+ * that goes into quarantine with its last reader. Any thread.
  */
 public final class LateDiscards {
     private static final Logger LOG = LoggerFactory.getLogger(LateDiscards.class);
@@ -26,7 +27,7 @@ public final class LateDiscards {
             try {
                 discard.run();
             } catch (RetriableException e) {
-                LOG.debug("Parts that were not committed stay for now: {}", e.getMessage());
+                LOG.debug("Parts that are to be removed stay for now: {}", e.getMessage());
                 discards.add(discard);
                 return;
             }

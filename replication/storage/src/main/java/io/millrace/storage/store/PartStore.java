@@ -255,14 +255,24 @@ public final class PartStore implements AutoCloseable {
             return;
         }
         try {
-            if (isDoomed && isKept) {
-                quarantine.putAside(part.partId());
-            } else if (isDoomed) {
-                deletion.deleteBytes(List.of(part));
-            }
-        } finally {
+            letGo(part, isDoomed, isKept);
+        } catch (RetriableException e) {
+            // The caller has only ended a read, and cannot try again.
+            LOG.warn("The file of part {} stays where it is for now: {}", part.partId(), e.getMessage());
+            lateDiscards.add(() -> letGo(part, isDoomed, isKept));
+        } catch (RuntimeException e) {
             forget(part);
+            throw e;
         }
+    }
+
+    private void letGo(StoredPart part, boolean isDoomed, boolean isKept) {
+        if (isDoomed && isKept) {
+            quarantine.putAside(part.partId());
+        } else if (isDoomed) {
+            deletion.deleteBytes(List.of(part));
+        }
+        forget(part);
     }
 
     // ---- damage

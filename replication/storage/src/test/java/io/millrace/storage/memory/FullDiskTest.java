@@ -160,6 +160,25 @@ final class FullDiskTest {
     }
 
     @Test
+    void aFailedMoveIntoQuarantineIsTriedAgainAndFailsNoReader() {
+        Node node = new Node();
+        PartFact fact = onlyFact(node.table.prepare("token", rows(10)));
+        node.table.change().add(fact, "me").commit();
+        StoredPart read = node.store.retain(fact.partId()).orElseThrow();
+        read.putAside();
+        node.table.change().lose(read).commit();
+
+        node.disk.setWritesFail(true);
+        read.release();
+        node.store.lateDiscards().retry();
+        assertThat(node.store.isHeld(fact.partId())).isTrue();
+
+        node.disk.setWritesFail(false);
+        node.store.lateDiscards().retry();
+        assertThat(node.store.salvage(TABLE, fact)).isPresent();
+    }
+
+    @Test
     void receivingAPart() {
         Node origin = new Node();
         List<PartFact> block = origin.table.prepare("token", rows(1000));
