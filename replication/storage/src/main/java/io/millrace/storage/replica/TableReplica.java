@@ -320,7 +320,7 @@ public final class TableReplica {
         pace.setIdle(false);
         List<OwnEntries.Offer> offers = own.take(state.progress().appliedIndex());
         try {
-            // A clone also queues the parts that have been fetched and still wait in the inbox.
+            // A clone queues every part that is not local, also one that waits in the inbox. That second fetch would never end.
             int done = inbox.takeArrived(part -> fetches.remove(this, part))
                     + inbox.takeDamaged(lost -> fetches.add(this, lost.fact(), lost.origin(), -1));
             standing.foreignLog().filter(_ -> phase.next().contains(ReplicaPhase.GONE)).ifPresent(this::giveUp);
