@@ -24,8 +24,11 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,18 +61,31 @@ public final class LostPartRepair implements AutoCloseable {
     }
 
     private void doRound(Loop running) {
-        Set<Fetch> fetches = new LinkedHashSet<>(replicas.fetches());
-        recoveries.keySet().retainAll(fetches);
+        SequencedSet<Fetch> untried = new LinkedHashSet<>(replicas.fetches());
+        recoveries.keySet().retainAll(untried);
         pauses.values().removeIf(Deadline::isPassed);
         Map<TableReplica, PartHistory> histories = new HashMap<>();
-        for (Fetch fetch : fetches) {
+        // In the same order, all replicas would repair the same part at once. So each begins with the table partitions that it merges,
+        // and then helps the others from the newest part backwards. Parts that are unlikely to be repaired hold up none of these.
+        recoverDue(untried, (fetch, table) -> isLikelyInKafka(fetch) && isExecutor(fetch, table), histories, running);
+        recoverDue(untried.reversed(), (fetch, _) -> isLikelyInKafka(fetch), histories, running);
+        recoverDue(untried, (_, _) -> true, histories, running);
+    }
+
+    /** Tries those of the parts that are due and chosen, and removes them from the set. */
+    private void recoverDue(SequencedSet<Fetch> untried, BiPredicate<Fetch, TableMerges> isChosen,
+            Map<TableReplica, PartHistory> histories, Loop running) {
+        for (Fetch fetch : List.copyOf(untried)) {
             if (running.isStopping()) {
                 return;
             }
             try {
-                merges.find(fetch.table().tableId())
-                        .filter(table -> isDue(fetch, table))
-                        .ifPresent(table -> recover(fetch, table, histories));
+                Optional<TableMerges> table = merges.find(fetch.table().tableId())
+                        .filter(found -> isDue(fetch, found) && isChosen.test(fetch, found));
+                if (table.isPresent()) {
+                    untried.remove(fetch);
+                    recover(fetch, table.get(), histories);
+                }
             } catch (SupersededException e) {
                 throw e;
             } catch (SourcesGoneException e) {
@@ -90,8 +106,15 @@ public final class LostPartRepair implements AutoCloseable {
         Duration delay = context.maxWait().dividedBy(fetch.isAbsent() ? 30 : part.level() == 0 ? 10 : 1);
         ReplicaChanges changes = fetch.table().changes();
         return !pauses.containsKey(fetch) && changes.isUnavailable(part.partId(), delay) && !fetch.isCovered()
-                && (changes.isUnavailable(part.partId(), delay.multipliedBy(2))
-                        || table.isExecutorOf(part.tablePartition()));
+                && (changes.isUnavailable(part.partId(), delay.multipliedBy(2)) || isExecutor(fetch, table));
+    }
+
+    private static boolean isExecutor(Fetch fetch, TableMerges table) {
+        return table.isExecutorOf(fetch.part().tablePartition());
+    }
+
+    private static boolean isLikelyInKafka(Fetch fetch) {
+        return !fetch.part().sourceRanges().isEmpty() && fetch.postponement().count() == 0;
     }
 
     private void recover(Fetch fetch, TableMerges table, Map<TableReplica, PartHistory> histories) {

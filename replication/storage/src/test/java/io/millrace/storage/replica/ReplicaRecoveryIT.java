@@ -7,6 +7,7 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -20,6 +21,7 @@ import io.millrace.storage.mergescheduler.MergeLimits;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.partrepair.BlockReplay;
 import io.millrace.storage.partrepair.LostPartRepair;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.InsertRows;
@@ -37,9 +39,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -81,8 +87,12 @@ final class ReplicaRecoveryIT {
     }
 
     private static void insert(TestNode node, TableReplica table) {
+        insert(node, table, block());
+    }
+
+    private static void insert(TestNode node, TableReplica table, InsertRows rows) {
         try (PreparedParts insert = node.inserter.prepare(UUID.randomUUID().toString(),
-                List.of(new InsertTarget(table, block(), "view", 0, Optional.empty())))) {
+                List.of(new InsertTarget(table, rows, "view", 0, Optional.empty())))) {
             assertThat(insert.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
         }
     }
@@ -96,11 +106,32 @@ final class ReplicaRecoveryIT {
     }
 
     private void recover(TestNode node, TableReplica table, boolean isInKafka) {
+        recover(node, table, (_, _, _, taker) -> isInKafka && taker.test(block()));
+    }
+
+    private void recover(TestNode node, TableReplica table, BlockReplay kafka) {
         Merges merges = new Merges(node.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30));
         opened.push(merges);
         merges.register(table, () -> new LayoutRecipe(table.storage().layout(), MergeSettings.DEFAULT));
-        opened.push(new LostPartRepair(node.context, node.replicas, merges,
-                (_, _, _, taker) -> isInKafka && taker.test(block()), Duration.ZERO, Meters.NONE));
+        opened.push(new LostPartRepair(node.context, node.replicas, merges, kafka, Duration.ZERO, Meters.NONE));
+    }
+
+    /** A replica that stops afterwards writes one part for each list of ranges, before any other replica runs. */
+    private void insertAndStop(List<List<SourceRange>> blocks) throws Exception {
+        TestNode node = node("stopped", "stopped");
+        TableReplica table = node.open();
+        for (List<SourceRange> ranges : blocks) {
+            insert(node, table, new InsertRows(block().block(), block().partitions(), block().sortKey(), ranges));
+        }
+        close();
+    }
+
+    private static List<SourceRange> rangesFrom(long offset) {
+        return List.of(new SourceRange("id", "t", 0, offset, offset + 10));
+    }
+
+    private static void awaitUnavailable(TestNode node, int partCount) throws InterruptedException {
+        await(() -> node.replicas.fetches().stream().filter(Fetch::isUnavailable).count() == partCount);
     }
 
     private static void await(BooleanSupplier condition) throws InterruptedException {
@@ -131,6 +162,50 @@ final class ReplicaRecoveryIT {
         assertThat(table.storage().partSet().getFirst().fact())
                 .extracting(PartFact::name, PartFact::contentChecksum, PartFact::schemaVersion)
                 .containsExactly(before.name(), before.contentChecksum(), 0);
+    }
+
+    @Test
+    void twoReplicasDoNotBeginWithTheSamePart() throws Exception {
+        insertAndStop(List.of(rangesFrom(0), rangesFrom(10), rangesFrom(20)));
+        Map<TestNode, TableReplica> replicas = new LinkedHashMap<>();
+        for (String name : List.of("a", "b")) {
+            TestNode node = node(name, name);
+            replicas.put(node, node.open());
+        }
+        for (var replica : replicas.entrySet()) {
+            await(() -> replica.getValue().changes().livePeers().size() == 1);
+            awaitUnavailable(replica.getKey(), 3);
+        }
+        Map<TestNode, Long> firstOffsets = new ConcurrentHashMap<>();
+
+        replicas.forEach((node, table) -> recover(node, table, (_, ranges, _, taker) -> {
+            firstOffsets.putIfAbsent(node, ranges.getFirst().firstOffset());
+            if (firstOffsets.size() < replicas.size()) {
+                throw new RetriableException("the other replica has not begun");
+            }
+            return taker.test(block());
+        }));
+
+        await(() -> replicas.values().stream().allMatch(table -> table.storage().rowCount() == 30));
+        assertThat(firstOffsets.values()).containsExactlyInAnyOrder(0L, 20L);
+    }
+
+    @Test
+    void aBlockFromKafkaDoesNotWaitForAnOlderInsertThatCannotBeRepaired() throws Exception {
+        insertAndStop(List.of(List.of(), RANGES));
+        TestNode node = node("a", "a");
+        TableReplica table = node.open();
+        awaitUnavailable(node, 2);
+        Fetch ofInsert = node.replicas.fetches().getFirst();
+        CompletableFuture<Integer> earlierTries = new CompletableFuture<>();
+
+        recover(node, table, (_, _, _, taker) -> {
+            earlierTries.complete(ofInsert.postponement().count());
+            return taker.test(block());
+        });
+
+        assertThat(earlierTries.get()).isZero();
+        awaitPostponed(node, "it has no Kafka offsets");
     }
 
     @Test
