@@ -1,6 +1,10 @@
 package io.millrace.lake.iceberg;
 
+import io.millrace.lake.place.HistoryTimes;
 import io.millrace.lake.place.LakeFiles;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -24,9 +28,21 @@ final class DraftOperations implements TableOperations {
 
     /** @param rename gives the names of new manifests and their lists */
     DraftOperations(TableMetadata base, LakeFiles files, UnaryOperator<String> rename) {
+        requireNotBefore(base, Instant.now());
         this.draft = base;
         this.files = files;
         this.rename = rename;
+    }
+
+    /** The library dates a version by this node's own clock, and would call its refusal a bug. */
+    private static void requireNotBefore(TableMetadata base, Instant now) {
+        Instant changedAt = Instant.ofEpochMilli(base.lastUpdatedMillis());
+        if (now.plus(HistoryTimes.TOLERANCE).isBefore(changedAt)) {
+            throw new UserException(ErrorCode.INCORRECT_DATA,
+                    "The Iceberg table in " + base.location() + " was last changed at " + changedAt + ", but it is "
+                            + now + " by the clock of this node. Iceberg takes no commit that is so much older."
+                            + " Check the clocks of this node and of the last writer");
+        }
     }
 
     Table table() {

@@ -129,9 +129,9 @@ public final class IcebergTables {
     }
 
     /**
-    * @param clock by which snapshots and the files of abandoned commits expire
-    * @throws UserException UNKNOWN_TABLE if there is none
-    */
+     * @param clock the cluster's, by which snapshots and the files of abandoned commits expire
+     * @throws UserException UNKNOWN_TABLE if there is none
+     */
     public static LakeTable open(LakeDescription description, LakeAccess access, InstantSource clock) {
         return open(description, access, clock, KnownTable::find);
     }
@@ -139,7 +139,7 @@ public final class IcebergTables {
     static LakeTable open(LakeDescription description, LakeAccess access, InstantSource clock,
             Function<TableVersions, KnownTable> find) {
         check(description);
-        TableVersions versions = TableVersions.of(description.place(), access);
+        TableVersions versions = TableVersions.of(description.place(), access, clock);
         try {
             return new IcebergTable(KnownTable.reported(versions, () -> find.apply(versions)), description, access,
                     clock);

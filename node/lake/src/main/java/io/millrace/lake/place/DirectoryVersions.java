@@ -5,6 +5,7 @@ import io.millrace.storage.object.ObjectStore;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,10 +45,12 @@ final class DirectoryVersions implements TableVersions {
 
     private final LakeFiles files;
     private final ObjectStore store;
+    private final InstantSource clock;
     private @Nullable Read last;
     private boolean isListed;
 
-    DirectoryVersions(LakeFiles files) {
+    DirectoryVersions(InstantSource clock, LakeFiles files) {
+        this.clock = clock;
         this.files = files;
         this.store = files.store();
     }
@@ -102,7 +105,7 @@ final class DirectoryVersions implements TableVersions {
                             + " says that it lies in " + metadata.get().location()
                             + ". A table cannot be copied or moved");
                 }
-                return metadata;
+                return Optional.of(HistoryTimes.notAfter(clock.instant(), metadata.get()));
             }
         }
         throw new UserException(ErrorCode.FILE_DOESNT_EXIST,

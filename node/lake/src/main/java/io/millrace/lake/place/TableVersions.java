@@ -7,6 +7,7 @@ import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Encryption;
 import io.millrace.values.error.UserException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.iceberg.PartitionSpec;
@@ -14,11 +15,12 @@ import org.apache.iceberg.TableMetadata;
 
 /** The sequence of a table's versions. Owned by one thread. Failures are {@link UserException}s. */
 public interface TableVersions extends AutoCloseable {
-    static TableVersions of(LakePlace place, LakeAccess access) {
+    /** @param clock the cluster's. Without a catalog, the next commit takes back the times that are ahead of it */
+    static TableVersions of(LakePlace place, LakeAccess access, InstantSource clock) {
         return switch (place) {
-            case LakePlace.OnDisk(Path directory) -> new DirectoryVersions(
+            case LakePlace.OnDisk(Path directory) -> new DirectoryVersions(clock,
                     new LakeFiles(access, directory.toAbsolutePath().normalize().toString(), BucketAccess.USUAL));
-            case LakePlace.InBucket(S3Address folder) -> new DirectoryVersions(
+            case LakePlace.InBucket(S3Address folder) -> new DirectoryVersions(clock,
                     new LakeFiles(access, "s3://" + folder.bucket() + "/" + folder.folder(), new BucketAccess(
                             Optional.of(folder.endpoint()), folder.isVirtualHosted(), Optional.empty(),
                             Optional.empty(), S3Encryption.DEFAULT)));

@@ -20,10 +20,13 @@ import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -33,6 +36,7 @@ import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.types.Types;
@@ -196,6 +200,49 @@ final class IcebergTableTest {
         assertThat(lake.keys(".avro")).hasSizeLessThanOrEqualTo(6);
         assertThat(lake.ids(BUCKET)).hasSize(12);
         lake.asAnotherEngine(BUCKET, foreign -> assertThat(foreign.newScan().useRef("first").planFiles()).hasSize(1));
+    }
+
+    @Test
+    void goesOnAfterACommitByAClockThatWasAhead() {
+        append(table, "w", 1);
+        append(table, "w", 2);
+        long aheadMs = moveTimesAhead("t/metadata/v3" + VERSION, Duration.ofHours(3));
+
+        append(table, "w", 3);
+        table.addColumns(schema("id Int64", "more String"));
+        table.recordSources(Map.of("topic", "group"));
+        table.keepUp("w");
+
+        assertThat(lake.ids(BUCKET)).containsExactly(1L, 2L, 3L);
+        lake.asAnotherEngine(BUCKET, foreign -> {
+            assertThat(foreign.history()).hasSize(3)
+                    .allMatch(entry -> entry.timestampMillis() <= InstantSource.system().millis());
+            assertThat(foreign.snapshots()).extracting(Snapshot::timestampMillis).hasSize(3).contains(aheadMs);
+        });
+    }
+
+    @Test
+    void aNodeWhoseClockIsBehindTheClustersSaysSoAndCommitsNothing() {
+        append(table, "w", 1);
+        long aheadMs = moveTimesAhead("t/metadata/v2" + VERSION, Duration.ofHours(3));
+
+        assertThatThrownBy(() -> append(lake.open(BUCKET, Duration.ofHours(3)), "w", 2))
+                .hasMessageContainingAll("last changed at", "by the clock of this node");
+
+        assertThat(lake.keys(VERSION)).hasSize(2);
+        assertThat(lake.keys(".parquet")).hasSize(1);
+        lake.asAnotherEngine(BUCKET,
+                foreign -> assertThat(foreign.currentSnapshot().timestampMillis()).isEqualTo(aheadMs));
+    }
+
+    /** Changes a version as if a wrong clock had made all of it, and returns the new time of its current snapshot. */
+    private long moveTimesAhead(String key, Duration ahead) {
+        ObjectStore store = lake.bucket.at("");
+        String json = Pattern.compile("(\"(?:last-updated|timestamp)-ms\":)(\\d+)")
+                .matcher(new String(store.get(key).orElseThrow(), StandardCharsets.UTF_8))
+                .replaceAll(time -> time.group(1) + (Long.parseLong(time.group(2)) + ahead.toMillis()));
+        store.put(key, json.getBytes(StandardCharsets.UTF_8));
+        return TableMetadataParser.fromJson(json).currentSnapshot().timestampMillis();
     }
 
     @Test

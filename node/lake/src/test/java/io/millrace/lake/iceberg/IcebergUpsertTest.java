@@ -114,7 +114,7 @@ final class IcebergUpsertTest {
 
     private List<Long> values() {
         List<Long> values = new ArrayList<>();
-        try (TableVersions versions = TableVersions.of(PLACE, lake)) {
+        try (TableVersions versions = TableVersions.of(PLACE, lake, InstantSource.system())) {
             TableMetadata current = versions.current().orElseThrow();
             LakeFiles files = versions.openFiles();
             for (FileScanTask task : tasks()) {
@@ -142,7 +142,7 @@ final class IcebergUpsertTest {
     /** Replaces all files by one, and leaves their delete files behind, as Spark does. */
     private void compact() {
         List<FileScanTask> old = tasks();
-        try (TableVersions versions = TableVersions.of(PLACE, lake)) {
+        try (TableVersions versions = TableVersions.of(PLACE, lake, InstantSource.system())) {
             TableMetadata current = versions.current().orElseThrow();
             LakeFiles files = versions.openFiles();
             String folder = "data/other-" + current.lastSequenceNumber() + "/";

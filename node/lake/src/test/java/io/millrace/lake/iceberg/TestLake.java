@@ -198,7 +198,7 @@ final class TestLake implements LakeAccess {
 
     /** What another engine does, through the library's own operations. */
     void asAnotherEngine(LakePlace place, Consumer<Table> change) {
-        try (TableVersions versions = TableVersions.of(place, this)) {
+        try (TableVersions versions = TableVersions.of(place, this, InstantSource.system())) {
             TableMetadata base = versions.current().orElseThrow();
             DraftOperations draft = new DraftOperations(base, versions.openFiles(), UnaryOperator.identity());
             change.accept(draft.table());
