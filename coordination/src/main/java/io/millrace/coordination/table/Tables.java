@@ -194,9 +194,11 @@ public final class Tables {
         }
         guard.add(new ZnodeOp.Check(table.log(), dropped.get().version()));
         for (String path : ownPaths(table)) {
-            deleteChildren(path, guard);
-            if (!path.equals(table.log())) {
-                delete(List.of(path), guard);
+            if (path.equals(table.log())) {
+                deleteChildren(head.directory(table), guard);
+                deleteChildren(path, guard);
+            } else {
+                deleteTree(path, guard);
             }
         }
         deleteHead(table, guard);
@@ -283,36 +285,64 @@ public final class Tables {
         }
     }
 
+    /**
+     * Deletes what is below the path, except what the guard checks. A log has thousands of entries, and all replicas delete them at once. So
+     * no request is spent on a single leaf: a znode counts as one until its batch is refused.
+     */
     private void deleteChildren(String path, List<ZnodeOp.Check> guard) {
-        List<String> children = znodes.children(path).stream().map(child -> path + "/" + child).toList();
-        if (!path.endsWith("/blocks")) {
-            // Block hashes have no children; asking each would take a round trip.
-            children.forEach(child -> deleteChildren(child, guard));
+        List<String> left = childrenExcept(guard, path);
+        while (!left.isEmpty()) {
+            List<String> batch = left.subList(0, Math.min(left.size(), DELETE_BATCH));
+            try {
+                deleteLeaves(batch, guard);
+                left = left.subList(batch.size(), left.size());
+            } catch (ZnodeConflictException e) {
+                if (e.opIndex() < guard.size()) {
+                    requireGone(e);
+                    return; // another node has finished the drop
+                }
+                if (e.kind() == Kind.NOT_EMPTY) {
+                    deleteTree(e.path(), guard);
+                }
+                left = childrenExcept(guard, path);
+            }
         }
-        children.stream()
+    }
+
+    private List<String> childrenExcept(List<ZnodeOp.Check> guard, String path) {
+        return znodes.children(path)
+                .stream()
+                .map(child -> path + "/" + child)
                 .filter(child -> guard.stream().noneMatch(kept -> kept.path().equals(child)))
-                .gather(Gatherers.windowFixed(DELETE_BATCH))
-                .forEach(some -> delete(some, guard));
+                .toList();
+    }
+
+    private void deleteTree(String path, List<ZnodeOp.Check> guard) {
+        deleteChildren(path, guard);
+        try {
+            deleteLeaves(List.of(path), guard);
+        } catch (ZnodeConflictException e) {
+            requireGone(e);
+        }
+    }
+
+    private static void requireGone(ZnodeConflictException conflict) {
+        if (conflict.kind() != Kind.NO_NODE) {
+            throw notAllRemoved(conflict.path(), conflict);
+        }
     }
 
     /**
-     * Deletes childless znodes. The guard checks the dropped head and its directory: a request that arrives late, when there
-     * is a new table at the path, does not fit it.
+     * The guard checks the dropped head and its directory: a request that arrives late, when there is a new table at the path, does not
+     * fit it.
+     *
+     * @throws ZnodeConflictException nothing was deleted
      */
-    private void delete(List<String> paths, List<ZnodeOp.Check> guard) {
+    private void deleteLeaves(List<String> paths, List<ZnodeOp.Check> guard) {
         List<ZnodeOp> ops = new ArrayList<>(guard);
         paths.forEach(path -> ops.add(new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
         try {
             znodes.multi(ops);
-        } catch (ZnodeConflictException e) {
-            if (e.kind() == Kind.NO_NODE && paths.size() == 1) {
-                return;
-            }
-            if (paths.size() == 1 || e.opIndex() < guard.size()) {
-                throw notAllRemoved(e.path(), e);
-            }
-            // Another drops it too: what is left goes one by one.
-            paths.forEach(path -> delete(List.of(path), guard));
         } catch (UnknownOutcomeException e) {
             throw notAllRemoved(paths.getFirst(), e);
         }

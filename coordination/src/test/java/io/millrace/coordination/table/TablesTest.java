@@ -14,10 +14,13 @@ import io.millrace.coordination.znode.ZnodeOp;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -158,6 +161,35 @@ class TablesTest {
         assertThat(znodes.exists(TABLE.path())).isFalse();
         assertThatThrownBy(() -> tables.structureVersion(TABLE, "p")).isInstanceOf(ConflictException.class);
         assertThat(znodes.exists(TABLE.path())).isFalse();
+    }
+
+    /** A node runs no other statement during a drop, and all replicas drop at the same time. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongLogIsDroppedWithFewRequests(boolean isOvertaken) {
+        tables.create(TABLE, "i1", new TableSchema(0, "a"));
+        znodes.ensurePath(TABLE.replicas() + "/a/alive");
+        for (String directory : List.of(TABLE.log() + "/i1-0", TABLE.log() + "/older", TABLE.blocks())) {
+            IntStream.range(0, 2000).forEach(number -> znodes.ensurePath(directory + "/" + number));
+        }
+        AtomicInteger requests = new AtomicInteger();
+        Set<String> overtakenIn = new HashSet<>();
+        Tables counted = new Tables(service.connect(new Transit() {
+            @Override
+            public void request(ZnodeCall call) {
+                requests.incrementAndGet();
+                String last = call.ops().size() > 100 ? call.ops().getLast().path() : "";
+                if (isOvertaken && !last.isEmpty() && overtakenIn.add(last.substring(0, last.lastIndexOf('/')))) {
+                    znodes.multi(List.of(new ZnodeOp.Delete(last, 0)));
+                }
+            }
+        }));
+
+        assertThat(counted.drop(TABLE, "i1")).isTrue();
+
+        assertThat(znodes.exists(TABLE.path())).isFalse();
+        assertThat(overtakenIn).hasSize(isOvertaken ? 3 : 0);
+        assertThat(requests).hasValueLessThan(60);
     }
 
     @Test
