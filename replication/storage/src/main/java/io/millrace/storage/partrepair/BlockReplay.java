@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/** Makes the rows of a Kafka block again. Called by the thread {@code recovery}. */
+/** Makes the rows of a Kafka block again. Several threads call it at the same time. */
 @FunctionalInterface
 public interface BlockReplay {
     /**

@@ -1,50 +1,38 @@
 package io.millrace.storage.partrepair;
 
-import io.millrace.coordination.failure.ConflictException;
-import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.loop.Loop;
 import io.millrace.coordination.loop.LoopSpec;
 import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.time.Retry;
 import io.millrace.storage.mergescheduler.Merges;
-import io.millrace.storage.mergescheduler.SourcesGoneException;
-import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.Fetch;
-import io.millrace.storage.replica.ReplicaChanges;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
-import io.millrace.storage.replica.TableReplica;
-import io.millrace.values.allowance.Allowance;
-import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SequencedSet;
-import java.util.function.BiPredicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
-/** Decides when to repair which part, on the thread {@code recovery}. Close it before the merges. */
+/**
+ * The threads that repair a node's parts. {@code recovery} takes the large and the merged ones, one at a time, because each may fill the
+ * memory of a whole block. A small block costs round trips rather than memory, and a node that is cut off leaves dozens in each table. So
+ * the threads {@code recovery-<i>} repair those of different tables at the same time. Close it before the merges.
+ */
 public final class LostPartRepair implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(LostPartRepair.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Retry PAUSES = Retry.doubling(INTERVAL, Duration.ofSeconds(15));
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+    private static final int SMALL_THREADS = 8;
+    private static final long SMALL_MESSAGES = 1000;
 
     private final RepairContext context;
     private final Replicas replicas;
     private final Merges merges;
-    private final Map<Fetch, PartRepair> recoveries = new HashMap<>();
-    private final Map<Fetch, Deadline> pauses = new HashMap<>();
-    private final Loop loop;
+    private final Loop ofLarge;
+    private final List<Loop> ofSmall;
+    /** Owned by the thread {@code recovery}, which starts the others when they are first needed. */
+    private boolean hasStartedOthers;
 
     /** @param maxWait how long a merged part is left to a repair, and a loss stays unconfirmed; other waits are fractions of it */
     public LostPartRepair(ReplicaContext node, Replicas replicas, Merges merges, BlockReplay replay, Duration maxWait,
@@ -54,91 +42,47 @@ public final class LostPartRepair implements AutoCloseable {
                         "Parts that this node has read from Kafka again, because no replica had them."));
         this.replicas = replicas;
         this.merges = merges;
-        this.loop = node.loops()
-                .create(LoopSpec.of("recovery", "recovering parts", OnFailure.STOP_NODE, INTERVAL),
-                        this::doRound)
-                .start();
+        this.ofSmall = IntStream.range(0, SMALL_THREADS)
+                .mapToObj(index -> node.loops()
+                        .create(specOf("recovery-" + index).startingAtOnce(),
+                                roundsOf(fetch -> isSmall(fetch.part()) && threadOf(fetch) == index)))
+                .toList();
+        RepairRounds large = roundsOf(fetch -> !isSmall(fetch.part()));
+        this.ofLarge = node.loops().create(specOf("recovery"), running -> {
+            startOthersIfNeeded();
+            large.run(running);
+        }).start();
     }
 
-    private void doRound(Loop running) {
-        SequencedSet<Fetch> untried = new LinkedHashSet<>(replicas.fetches());
-        recoveries.keySet().retainAll(untried);
-        pauses.values().removeIf(Deadline::isPassed);
-        Map<TableReplica, PartHistory> histories = new HashMap<>();
-        // In the same order, all replicas would repair the same part at once. So each begins with the table partitions that it merges,
-        // and then helps the others from the newest part backwards. Parts that are unlikely to be repaired hold up none of these.
-        recoverDue(untried, (fetch, table) -> isLikelyInKafka(fetch) && isExecutor(fetch, table), histories, running);
-        recoverDue(untried.reversed(), (fetch, _) -> isLikelyInKafka(fetch), histories, running);
-        recoverDue(untried, (_, _) -> true, histories, running);
+    private static LoopSpec specOf(String name) {
+        return LoopSpec.of(name, "recovering parts", OnFailure.STOP_NODE, INTERVAL);
     }
 
-    /** Tries those of the parts that are due and chosen, and removes them from the set. */
-    private void recoverDue(SequencedSet<Fetch> untried, BiPredicate<Fetch, TableMerges> isChosen,
-            Map<TableReplica, PartHistory> histories, Loop running) {
-        for (Fetch fetch : List.copyOf(untried)) {
-            if (running.isStopping()) {
-                return;
-            }
-            try {
-                Optional<TableMerges> table = merges.find(fetch.table().tableId())
-                        .filter(found -> isDue(fetch, found) && isChosen.test(fetch, found));
-                if (table.isPresent()) {
-                    untried.remove(fetch);
-                    recover(fetch, table.get(), histories);
-                }
-            } catch (SupersededException e) {
-                throw e;
-            } catch (SourcesGoneException e) {
-                LOG.debug("Another replica has dealt with part {}", fetch.part().name(), e);
-            } catch (RetriableException | ConflictException | UnknownOutcomeException | UserException e) {
-                postpone(fetch, String.valueOf(e.getMessage()));
-            } catch (RuntimeException e) {
-                // A failed try has changed nothing, so even a bug in a view must not stop ingestion.
-                LOG.warn("Recovering part {} of {} failed", fetch.part().name(), fetch.table().path(), e);
-                postpone(fetch, e.toString());
-            }
+    private RepairRounds roundsOf(Predicate<Fetch> isOwn) {
+        return new RepairRounds(context, merges, () -> replicas.fetches().stream().filter(isOwn).toList());
+    }
+
+    private void startOthersIfNeeded() {
+        if (!hasStartedOthers && replicas.fetches().stream().anyMatch(Fetch::isUnavailable)) {
+            hasStartedOthers = true;
+            ofSmall.forEach(Loop::start);
         }
     }
 
-    /** The waits only save work: an absent replica may return, and the one that merges the table partition goes first. */
-    private boolean isDue(Fetch fetch, TableMerges table) {
-        PartFact part = fetch.part();
-        Duration delay = context.maxWait().dividedBy(fetch.isAbsent() ? 30 : part.level() == 0 ? 10 : 1);
-        ReplicaChanges changes = fetch.table().changes();
-        return !pauses.containsKey(fetch) && changes.isUnavailable(part.partId(), delay) && !fetch.isCovered()
-                && (changes.isUnavailable(part.partId(), delay.multipliedBy(2)) || isExecutor(fetch, table));
+    private static boolean isSmall(PartFact part) {
+        return part.level() == 0 && PartReplay.messageCountOf(part) <= SMALL_MESSAGES;
     }
 
-    private static boolean isExecutor(Fetch fetch, TableMerges table) {
-        return table.isExecutorOf(fetch.part().tablePartition());
-    }
-
-    private static boolean isLikelyInKafka(Fetch fetch) {
-        return !fetch.part().sourceRanges().isEmpty() && fetch.postponement().count() == 0;
-    }
-
-    private void recover(Fetch fetch, TableMerges table, Map<TableReplica, PartHistory> histories) {
-        PartRepair recovery = recoveries.computeIfAbsent(fetch, _ -> {
-            PartHistory history = histories.computeIfAbsent(fetch.table(), _ -> new PartHistory());
-            history.read(fetch.table().log());
-            return new PartRepair(context, fetch, table.repairs(), history);
-        });
-        try (Allowance allowance = merges.newAllowance()) {
-            recovery.attempt(allowance);
-        }
-    }
-
-    private void postpone(Fetch fetch, String reason) {
-        if (!reason.equals(fetch.postponement().reason())) {
-            LOG.warn("No live replica has part {} of {}, and its recovery waits: {}", fetch.part().name(),
-                    fetch.table().path(), reason);
-        }
-        pauses.put(fetch, context.deadline(PAUSES.pauseAfter(fetch.postponement().count())));
-        fetch.postpone(reason, context.replicas().clock().millis());
+    /** A table stays with one thread, because the keys of a deduplication can only be repaired in their order. */
+    private static int threadOf(Fetch fetch) {
+        return Math.floorMod(fetch.table().tableId().hashCode(), SMALL_THREADS);
     }
 
     @Override
     public void close() {
-        loop.stop(STOP_TIMEOUT);
+        Deadline end = context.deadline(STOP_TIMEOUT);
+        ofSmall.forEach(Loop::signalStop);
+        ofLarge.stop(STOP_TIMEOUT);
+        ofSmall.forEach(loop -> loop.stop(Duration.ofNanos(Math.max(0, end.remainingNs()))));
     }
 }

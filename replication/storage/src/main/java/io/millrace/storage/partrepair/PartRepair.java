@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The attempts to repair one part. Owned by the thread {@code recovery}. */
+/** The attempts to repair one part. Owned by the thread that repairs it. */
 final class PartRepair {
     private static final Logger LOG = LoggerFactory.getLogger(PartRepair.class);
     private static final int OTHERS_TIMEOUTS = 10;

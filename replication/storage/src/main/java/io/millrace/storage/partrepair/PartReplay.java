@@ -49,11 +49,7 @@ final class PartReplay {
         if (wanted.sourceRanges().isEmpty()) {
             throw new NotReplayableException("it has no Kafka offsets");
         }
-        long messageCount = wanted.sourceRanges()
-                .stream()
-                .mapToLong(range -> range.endOffsetExclusive() - range.firstOffset())
-                .sum();
-        if (wanted.level() > 0 && messageCount > MAX_MERGED_MESSAGES) {
+        if (wanted.level() > 0 && messageCountOf(wanted) > MAX_MERGED_MESSAGES) {
             throw new NotReplayableException("the log no longer has the blocks that it was merged from");
         }
         List<TableLayout> layouts = possibleLayouts();
@@ -61,6 +57,11 @@ final class PartReplay {
             throw new NotReplayableException("the views do not make the same rows of these messages again");
         }
         return Objects.requireNonNull(written);
+    }
+
+    /** At most so many messages are read for the part; offsets can have holes. */
+    static long messageCountOf(PartFact part) {
+        return part.sourceRanges().stream().mapToLong(range -> range.endOffsetExclusive() - range.firstOffset()).sum();
     }
 
     /** Old schemas are not kept. But while columns are only added, an old one has the columns up to some id. */

@@ -108,7 +108,7 @@ public final class Fetch {
         isBeyondRecovery = true;
     }
 
-    /** Only for the thread {@code recovery}. */
+    /** Only for the thread that repairs the part. */
     public void postpone(String reason, long nowMs) {
         postponement = new Postponement(postponement().count() + 1, reason, nowMs);
     }

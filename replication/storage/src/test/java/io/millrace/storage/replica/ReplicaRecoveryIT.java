@@ -43,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +52,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the simulation does not have: damaged last copies, empty disks everywhere, changed schemas, dropped replicas. */
 @Timeout(120)
@@ -79,11 +82,15 @@ final class ReplicaRecoveryIT {
 
     /** The block in Kafka, as views with a further column make it. */
     private static InsertRows block() {
+        return blockOf(RANGES);
+    }
+
+    private static InsertRows blockOf(List<SourceRange> ranges) {
         InsertRows rows = TestNode.rows(0, 10);
         Column values = rows.block().column(0);
         Schema schema = new Schema(List.of(new Field("a", A.type()), new Field("b", A.type())));
         return new InsertRows(new Block(schema, List.of(values, values), 10), rows.partitions(), rows.sortKey(),
-                RANGES);
+                ranges);
     }
 
     private static void insert(TestNode node, TableReplica table) {
@@ -105,14 +112,16 @@ final class ReplicaRecoveryIT {
         }
     }
 
-    private void recover(TestNode node, TableReplica table, boolean isInKafka) {
-        recover(node, table, (_, _, _, taker) -> isInKafka && taker.test(block()));
+    private void recover(TestNode node, boolean isInKafka) {
+        recover(node, (_, _, _, taker) -> isInKafka && taker.test(block()));
     }
 
-    private void recover(TestNode node, TableReplica table, BlockReplay kafka) {
+    private void recover(TestNode node, BlockReplay kafka) {
         Merges merges = new Merges(node.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30));
         opened.push(merges);
-        merges.register(table, () -> new LayoutRecipe(table.storage().layout(), MergeSettings.DEFAULT));
+        for (TableReplica table : node.replicas.all()) {
+            merges.register(table, () -> new LayoutRecipe(table.storage().layout(), MergeSettings.DEFAULT));
+        }
         opened.push(new LostPartRepair(node.context, node.replicas, merges, kafka, Duration.ZERO, Meters.NONE));
     }
 
@@ -121,7 +130,7 @@ final class ReplicaRecoveryIT {
         TestNode node = node("stopped", "stopped");
         TableReplica table = node.open();
         for (List<SourceRange> ranges : blocks) {
-            insert(node, table, new InsertRows(block().block(), block().partitions(), block().sortKey(), ranges));
+            insert(node, table, blockOf(ranges));
         }
         close();
     }
@@ -156,7 +165,7 @@ final class ReplicaRecoveryIT {
         PartFact before = table.storage().partSet().getFirst().fact();
         table.updateLayout(withB(1, 2));
         damageOnlyPart(table);
-        recover(node, table, true);
+        recover(node, true);
         await(() -> table.storage().index().find(before.partId()).isEmpty());
         assertThat(table.storage().rowCount()).isEqualTo(10);
         assertThat(table.storage().partSet().getFirst().fact())
@@ -178,7 +187,7 @@ final class ReplicaRecoveryIT {
         }
         Map<TestNode, Long> firstOffsets = new ConcurrentHashMap<>();
 
-        replicas.forEach((node, table) -> recover(node, table, (_, ranges, _, taker) -> {
+        replicas.keySet().forEach(node -> recover(node, (_, ranges, _, taker) -> {
             firstOffsets.putIfAbsent(node, ranges.getFirst().firstOffset());
             if (firstOffsets.size() < replicas.size()) {
                 throw new RetriableException("the other replica has not begun");
@@ -190,16 +199,38 @@ final class ReplicaRecoveryIT {
         assertThat(firstOffsets.values()).containsExactlyInAnyOrder(0L, 20L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1000, 2", "1001, 1"})
+    void onlySmallBlocksOfTwoTablesAreRepairedSideBySide(long messageCount, int threadCount) throws Exception {
+        List<UUID> ids = List.of(TestNode.TABLE, new UUID(7, 8));
+        TestNode stopped = node("stopped", "stopped");
+        for (UUID id : ids) {
+            insert(stopped, stopped.open(id), blockOf(List.of(new SourceRange("id", "t", 0, 0, messageCount))));
+        }
+        close();
+        TestNode node = node("a", "a");
+        List<TableReplica> tables = ids.stream().map(node::open).toList();
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+
+        recover(node, (_, _, _, taker) -> {
+            threads.add(Thread.currentThread());
+            return taker.test(block());
+        });
+
+        await(() -> tables.stream().allMatch(table -> table.storage().rowCount() == 10));
+        assertThat(threads).hasSize(threadCount);
+    }
+
     @Test
     void aBlockFromKafkaDoesNotWaitForAnOlderInsertThatCannotBeRepaired() throws Exception {
         insertAndStop(List.of(List.of(), RANGES));
         TestNode node = node("a", "a");
-        TableReplica table = node.open();
+        node.open();
         awaitUnavailable(node, 2);
         Fetch ofInsert = node.replicas.fetches().getFirst();
         CompletableFuture<Integer> earlierTries = new CompletableFuture<>();
 
-        recover(node, table, (_, _, _, taker) -> {
+        recover(node, (_, _, _, taker) -> {
             earlierTries.complete(ofInsert.postponement().count());
             return taker.test(block());
         });
@@ -217,7 +248,7 @@ final class ReplicaRecoveryIT {
         table.updateLayout(new TableLayout(2, List.of(A), List.of("a")));
         table.updateLayout(withB(3, 3));
         damageOnlyPart(table);
-        recover(node, table, true);
+        recover(node, true);
         awaitPostponed(node, "had the part, or may have a good or damaged copy: a");
         assertThat(node.store.quarantine().has(table.storage().partSet().getFirst().partId())).isTrue();
     }
@@ -231,7 +262,7 @@ final class ReplicaRecoveryIT {
         damageOnlyPart(table);
         await(() -> node.store.quarantine().has(part.partId()));
         node.store.quarantine().delete(part.partId());
-        recover(node, table, false);
+        recover(node, false);
         awaitPostponed(node, "had the part, or may have a good or damaged copy: a");
         assertThat(table.storage().index().absent()).containsExactly(part);
         assertThat(table.storage().wholeRowCount()).isEmpty();
@@ -247,7 +278,7 @@ final class ReplicaRecoveryIT {
         TestNode mistaken = node("a", "empty");
         TableReplica empty = mistaken.open();
         assertThat(empty.firstFill().isReadable()).isFalse();
-        recover(mistaken, empty, false);
+        recover(mistaken, false);
         awaitPostponed(mistaken, "this replica is new");
         assertThat(empty.log().lastIndex()).hasValue(0);
     }

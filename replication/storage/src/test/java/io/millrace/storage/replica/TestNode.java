@@ -86,7 +86,11 @@ final class TestNode implements AutoCloseable {
 
     /** Opens the table, and waits until it is entered in ZooKeeper: before that no block is taken. */
     TableReplica open() {
-        TableReplica table = replicas.open(new ReplicaSpec(TABLE, PATH, name, LAYOUT, "a UInt64"));
+        return open(TABLE);
+    }
+
+    TableReplica open(UUID id) {
+        TableReplica table = replicas.open(new ReplicaSpec(id, TablePath.of(id, "01"), name, LAYOUT, "a UInt64"));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
         while (table.view().phase() == ReplicaPhase.REGISTERING) {
             if (System.nanoTime() > deadline) {

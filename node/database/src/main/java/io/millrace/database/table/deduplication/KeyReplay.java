@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * Recomputes a lost data part of a key table, which stores the keys that deduplication has seen and the offsets of the rows that it has
  * dropped. The part's Kafka messages are read and deduplicated again. A merged part is recomputed one original block at a time, and none of
  * the blocks is in the table before the last is done. So the keys of the finished blocks are remembered here, to deduplicate the later
- * ones. Not thread-safe; owned by the thread that repairs parts.
+ * ones. Thread-safe; the monitor guards the remembered keys.
  */
 public final class KeyReplay {
     /**
@@ -74,14 +74,18 @@ public final class KeyReplay {
         try (PartSnapshot parts = replica.storage().snapshot()) {
             source.table().read(parts, stream, range.firstOffset(), _ -> true, search::show);
         }
-        replayed.stream()
+        remembered().stream()
                 .filter(each -> each.table().equals(replica.tableId()) && each.stream() == stream
                         && each.endOffsetExclusive() <= range.firstOffset())
                 .forEach(each -> search.show(each.rows()));
         return search.decide();
     }
 
-    private void remember(Deduplicator source, KeyTableRows more) {
+    private synchronized List<Replayed> remembered() {
+        return List.copyOf(replayed);
+    }
+
+    private synchronized void remember(Deduplicator source, KeyTableRows more) {
         long shareBytes = more.blocks().getFirst().sizeBytes() / more.passed().size();
         more.passed()
                 .forEach((range, rows) -> replayed
