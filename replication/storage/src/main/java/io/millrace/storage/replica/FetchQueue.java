@@ -286,10 +286,14 @@ final class FetchQueue implements AutoCloseable {
     private synchronized Optional<Fetch> next(Lane lane) {
         long nowNs = context.ticker().nanoTime();
         if (lane.equals(extra)) {
-            return next(files).filter(fetch -> fetch.tries() == 0 && fetch.part().sizeBytes() <= SMALL_BYTES
-                    && nowNs - fetch.queuedAtNs() >= OVERDUE.toNanos());
+            return files.waiting().next(nowNs, threadCounts(files), fetch -> isSmallAndOverdue(fetch, nowNs));
         }
-        return lane.waiting().next(nowNs, threadCounts(lane));
+        return lane.waiting().next(nowNs, threadCounts(lane), _ -> true);
+    }
+
+    private static boolean isSmallAndOverdue(Fetch fetch, long nowNs) {
+        return fetch.tries() == 0 && fetch.part().sizeBytes() <= SMALL_BYTES
+                && nowNs - fetch.queuedAtNs() >= OVERDUE.toNanos();
     }
 
     /** How many threads transfer a part of each table. */

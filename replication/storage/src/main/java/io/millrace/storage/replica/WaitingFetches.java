@@ -7,6 +7,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -39,13 +40,16 @@ final class WaitingFetches {
         return Stream.ofNullable(lines.get(table)).flatMap(Collection::stream);
     }
 
-    /** The oldest due fetch of the table that has the fewest threads; of several such tables, the one that has waited longest. */
-    Optional<Fetch> next(long nowNs, Map<TableReplica, Long> threadCounts) {
+    /**
+     * The oldest due fetch of the table that has the fewest threads; of several such tables, the one that has waited longest. A table whose
+     * oldest fetch is not wanted is passed over.
+     */
+    Optional<Fetch> next(long nowNs, Map<TableReplica, Long> threadCounts, Predicate<Fetch> isWanted) {
         Fetch best = null;
         long fewest = Long.MAX_VALUE;
         for (NavigableSet<Fetch> line : lines.values()) {
             long threads = threadCounts.getOrDefault(line.first().table(), 0L);
-            if (threads < fewest && line.first().isDue(nowNs)) {
+            if (threads < fewest && line.first().isDue(nowNs) && isWanted.test(line.first())) {
                 best = line.first();
                 fewest = threads;
             }

@@ -135,12 +135,31 @@ final class SlowPeersTest {
         assertThat(partsBroughtBesideTheTenth()).isZero();
     }
 
-    /** Lets an extra thread run while the usual one waits for its tenth part. */
+    @Test
+    void aNewPartOfAnotherTableDoesNotKeepTheExtraThreadsFromABacklog() {
+        TableReplica written = writer.open(OTHER_TABLE);
+        TableReplica quiet = late.open(OTHER_TABLE);
+        follow(written);
+        write(20, 10);
+        fromWriter.latency = Duration.ofMillis(400);
+
+        assertThat(partsBroughtBesideTheTenth(() -> {
+            writer.insert(written, noise(10));
+            follow(quiet);
+        })).isGreaterThanOrEqualTo(10);
+    }
+
     private int partsBroughtBesideTheTenth() {
+        return partsBroughtBesideTheTenth(() -> {});
+    }
+
+    /** Lets an extra thread run while the usual one waits for its tenth part, right after the given event. */
+    private int partsBroughtBesideTheTenth(Runnable event) {
         AtomicInteger brought = new AtomicInteger(-1);
         fromWriter.requestCount = 0;
         fromWriter.onRequest = () -> {
             if (fromWriter.requestCount == 10) {
+                event.run();
                 late.threads.run("fetch-extra-0", 0);
                 brought.set(fromWriter.requestCount - 10);
             }
