@@ -73,7 +73,7 @@ public final class LostPartRepair implements AutoCloseable {
         return part.level() == 0 && PartReplay.messageCountOf(part) <= SMALL_MESSAGES;
     }
 
-    /** A table stays with one thread, because the keys of a deduplication can only be repaired in their order. */
+    /** All small blocks of a table go to the same thread, so that only one thread reads the table's log for them. */
     private static int threadOf(Fetch fetch) {
         return Math.floorMod(fetch.table().tableId().hashCode(), SMALL_THREADS);
     }
