@@ -201,8 +201,8 @@ final class ReplicaRecoveryIT {
 
     @ParameterizedTest
     @CsvSource({"1000, 2", "1001, 1"})
-    void onlySmallBlocksOfTwoTablesAreRepairedSideBySide(long messageCount, int threadCount) throws Exception {
-        List<UUID> ids = List.of(TestNode.TABLE, new UUID(7, 8));
+    void twoTablesGetAThreadEachOnlyForSmallBlocks(long messageCount, int threadCount) throws Exception {
+        List<UUID> ids = List.of(TestNode.TABLE, new UUID(7, 8)); // Their hashes choose different threads.
         TestNode stopped = node("stopped", "stopped");
         for (UUID id : ids) {
             insert(stopped, stopped.open(id), blockOf(List.of(new SourceRange("id", "t", 0, 0, messageCount))));
