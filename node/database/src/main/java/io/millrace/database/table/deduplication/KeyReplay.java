@@ -11,6 +11,7 @@ import io.millrace.values.type.Block;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -37,10 +38,12 @@ public final class KeyReplay {
      * accepts one as the lost data. Returns whether it did.
      *
      * @param messages the block's rows, ordered by topic, topic partition and offset, as in a {@link SourceBlock}
-     * @throws RetriableException if no rows were accepted, and a part with earlier keys is missing too, which may be the reason
+     * @throws RetriableException if no rows were accepted, and a part with earlier keys was missing too, which may be the reason
      */
     public boolean offer(Deduplicator source, Block messages, List<SourceRange> ranges, Predicate<Block> taker) {
         KeyTableReader table = source.table();
+        // This is asked first, because another repair may bring the part after the rows were computed without it.
+        Optional<PartFact> missingAtFirst = missingEarlierPart(table, ranges);
         StringColumn keys = source.key().apply(messages);
         KeyTableRows rows = KeyTableRows
                 .of(MessageRuns.of(messages, ranges).stream().map(run -> decide(source, run, keys)).toList(),
@@ -53,17 +56,26 @@ public final class KeyReplay {
             remember(source, rows);
             return true;
         }
-        for (SourceRange range : ranges) {
-            for (PartFact part : table.missing(KeyTableRows.KEYS, range, range.firstOffset())) {
-                if (part.sourceRanges()
-                        .stream()
-                        .anyMatch(its -> KeyTableReader.isSamePartition(its, range)
-                                && its.endOffsetExclusive() <= range.firstOffset())) {
-                    throw table.waitingFor(part);
-                }
-            }
+        Optional<PartFact> missing = missingAtFirst.or(() -> missingEarlierPart(table, ranges));
+        if (missing.isPresent()) {
+            throw table.waitingFor(missing.get());
         }
         return false;
+    }
+
+    private static Optional<PartFact> missingEarlierPart(KeyTableReader table, List<SourceRange> ranges) {
+        return ranges.stream()
+                .flatMap(range -> table.missing(KeyTableRows.KEYS, range, range.firstOffset())
+                        .stream()
+                        .filter(part -> hasKeysBefore(part, range)))
+                .findFirst();
+    }
+
+    private static boolean hasKeysBefore(PartFact part, SourceRange range) {
+        return part.sourceRanges()
+                .stream()
+                .anyMatch(its -> KeyTableReader.isSamePartition(its, range)
+                        && its.endOffsetExclusive() <= range.firstOffset());
     }
 
     private KeyTableRows.Decided decide(Deduplicator source, MessageRuns.Run run, StringColumn keys) {
