@@ -14,6 +14,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
@@ -55,6 +57,14 @@ enum HostFault {
     UNCLEAN_ELECTION, HANGING_DISK, FULL_DISK;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** Returns the faults in whose title the regular expression is found. Fails if there is none. */
+    static List<HostFault> matching(String regex) {
+        Pattern pattern = Pattern.compile(regex);
+        List<HostFault> found = Stream.of(values()).filter(fault -> pattern.matcher(fault.title()).find()).toList();
+        assertThat(found).as("the faults that match %s", regex).isNotEmpty();
+        return found;
+    }
 
     String title() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 final class HostSoakIT {
     private static final int MINUTES = Integer.getInteger("hostSoak.minutes", 2);
     private static final long SEED = Long.getLong("hostSoak.seed", 1);
+    private static final String ONLY = System.getProperty("hostSoak.only", ".");
     private static final int FAULTS_PER_ROUND = 5;
     private static final Duration FOLDER_PAUSE = Duration.ofMillis(700);
     private static final Duration APPLY_TIMEOUT = Duration.ofMinutes(5);
@@ -91,7 +92,7 @@ final class HostSoakIT {
     /** Each kind comes once before any comes again. */
     private HostFault nextFault() {
         if (deck.isEmpty()) {
-            deck.addAll(List.of(HostFault.values()));
+            deck.addAll(HostFault.matching(ONLY));
             Collections.shuffle(deck, random);
         }
         return deck.removeLast();

@@ -1,6 +1,5 @@
 package io.millrace.clustertests.hosts;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.ArrayList;
@@ -9,8 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,11 +26,9 @@ final class HostsIT {
         Optional<String> obstacle = HostSite.obstacle();
         assumeTrue(obstacle.isEmpty(), () -> obstacle.orElseThrow());
         long seed = Long.getLong("hosts.seed", 1);
-        Pattern only = Pattern.compile(System.getProperty("hosts.only", "interserver-in|no-zookeeper"));
         Random random = new Random(seed);
         List<HostFault> faults = new ArrayList<>(
-                Stream.of(HostFault.values()).filter(fault -> only.matcher(fault.title()).find()).toList());
-        assertThat(faults).as("the faults that match %s", only).isNotEmpty();
+                HostFault.matching(System.getProperty("hosts.only", "interserver-in|no-zookeeper")));
         Collections.shuffle(faults, random);
         // The runs take turns in where ZooKeeper is, so two seeds in a row give each fault both.
         for (int run = 0; run * FAULTS_PER_RUN < faults.size(); run++) {
