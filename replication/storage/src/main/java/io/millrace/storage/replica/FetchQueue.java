@@ -421,7 +421,6 @@ final class FetchQueue implements AutoCloseable {
             fetch.giveWay(download.receivedBytes());
             putBack(fetch);
         } else if (file.isEmpty()) {
-            peers.forget(fetch.table());
             retryLater(fetch, whyNobodyGaveIt(fetch, download));
         }
         return file;
@@ -452,6 +451,7 @@ final class FetchQueue implements AutoCloseable {
         String why = download.failure();
         fetch.answered(!download.isSomeoneUncertain());
         if (download.isSomeoneUncertain() || download.canSomeoneRepair() || fetch.isCovered()) {
+            peers.forget(fetch.table());
             fetch.mayBeSomewhere();
             return why;
         }

@@ -45,7 +45,7 @@ final class Peers {
      * @throws io.millrace.coordination.failure.RetriableException when ZooKeeper does not answer
      */
     List<Peer> of(TableReplica table) {
-        List<Peer> peers = fresh(known, FRESH_NS, table.tableId(), () -> read(table));
+        List<Peer> peers = fresh(known, FRESH_NS, table.tableId(), () -> live(others(table)));
         if (peers.isEmpty()) {
             known.remove(table.tableId());
         }
@@ -82,12 +82,15 @@ final class Peers {
         long nowNs = context.ticker().nanoTime();
         Known here = cache.get(key);
         if (here == null || nowNs - here.staleAtNs() > 0) {
-            List<Peer> peers = read.get();
-            long tookNs = context.ticker().nanoTime() - nowNs;
-            here = new Known(peers, nowNs + Math.max(freshNs, FRESH_READ_TIMES * tookNs));
+            here = readSince(nowNs, freshNs, read.get());
             cache.put(key, here);
         }
         return here.peers();
+    }
+
+    private Known readSince(long startNs, long freshNs, List<Peer> peers) {
+        long tookNs = context.ticker().nanoTime() - startNs;
+        return new Known(peers, startNs + Math.max(freshNs, FRESH_READ_TIMES * tookNs));
     }
 
     /** The origin did not serve a part: it may be gone, or have another address. */
@@ -101,23 +104,27 @@ final class Peers {
         origins.keySet().removeIf(origin -> origin.table().equals(table.tableId()));
     }
 
-    private List<Peer> read(TableReplica table) {
-        return table.registry()
-                .list()
-                .stream()
-                .filter(other -> other.isAlive() && !other.replica().equals(table.replica()))
-                .flatMap(other -> peer(other).stream())
-                .toList();
+    private static List<ReplicaStatus> others(TableReplica table) {
+        return table.registry().list().stream().filter(other -> !other.replica().equals(table.replica())).toList();
     }
 
-    /** Replicas of the table that cannot be asked now; read anew. */
+    private List<Peer> live(List<ReplicaStatus> replicas) {
+        return replicas.stream().filter(ReplicaStatus::isAlive).flatMap(other -> peer(other).stream()).toList();
+    }
+
+    /** Replicas of the table that cannot be asked now; read anew. The same read replaces the cached list of the live ones. */
     List<String> away(TableReplica table) {
-        return table.registry()
-                .list()
-                .stream()
-                .filter(other -> !other.replica().equals(table.replica()))
-                .filter(other -> !other.isAlive() || peer(other).filter(peer -> !isAway(peer)).isEmpty())
+        long startNs = context.ticker().nanoTime();
+        List<ReplicaStatus> others = others(table);
+        List<Peer> live = live(others);
+        if (live.isEmpty()) {
+            known.remove(table.tableId());
+        } else {
+            known.put(table.tableId(), readSince(startNs, FRESH_NS, live));
+        }
+        return others.stream()
                 .map(ReplicaStatus::replica)
+                .filter(other -> live.stream().noneMatch(peer -> peer.replica().equals(other) && !isAway(peer)))
                 .toList();
     }
 

@@ -221,6 +221,14 @@ final class ReplicaRig {
         broken = which;
     }
 
+    /** Shows each further call to ZooKeeper. It replaces what {@link #breakAt} has set. */
+    void observeCalls(Consumer<ZnodeCall> observer) {
+        broken = call -> {
+            observer.accept(call);
+            return false;
+        };
+    }
+
     void fetchFrom(ReplicaRig other) {
         peer = other;
     }

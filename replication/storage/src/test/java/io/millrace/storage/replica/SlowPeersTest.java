@@ -5,6 +5,7 @@ import static io.millrace.storage.replica.ReplicaRig.following;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.memory.ZnodeCall;
 import io.millrace.storage.table.InsertRows;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,6 +74,26 @@ final class SlowPeersTest {
         copyToOther();
         fromWriter.isHalfOpen = true;
         assertThat(catchUp()).isLessThan(Duration.ofSeconds(20));
+    }
+
+    /** A replica that is behind often asks for parts that are gone already. Behind a slow link, each read of ZooKeeper costs as much as a part. */
+    @Test
+    void aPartThatNobodyHasAnyMoreDoesNotMakeTheNextFetchAskZooKeeper() {
+        write(1, 10);
+        late.follow();
+        writer.drop(List.of(writer.onlyPart()));
+        writer.follow();
+        late.fetch();
+        assertThat(late.replicas.fetches()).singleElement().matches(Fetch::isUnavailable);
+
+        write(1, 10);
+        late.follow();
+        List<ZnodeCall.Kind> calls = new ArrayList<>();
+        late.observeCalls(call -> calls.add(call.kind()));
+        late.fetch();
+
+        assertThat(late.replicas.fetches()).isEmpty();
+        assertThat(calls).isEmpty();
     }
 
     @Test
