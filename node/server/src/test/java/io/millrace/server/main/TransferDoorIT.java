@@ -21,6 +21,7 @@ import io.millrace.storage.transfer.ClusterSecret;
 import io.millrace.storage.transfer.ClusterSecret.Credentials;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.PeerAuthenticationException;
+import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.ServedFile;
 import io.millrace.storage.transfer.TableState;
 import io.millrace.storage.transfer.TransferClient;
@@ -254,6 +255,29 @@ final class TransferDoorIT {
                 }
                 assertThat(connections).hasValue(start);
             }
+        }
+    }
+
+    /** The peer takes its time to look up its secret, so the connection opens as slowly as one to another region. */
+    @Test
+    void aPlainConnectionThatOpenedSlowlyServesFurtherQuestionsAlsoAfterAMissingPart() throws Exception {
+        AtomicInteger connections = new AtomicInteger();
+        TransferGuard door = new TransferGuard(() -> {
+            connections.incrementAndGet();
+            assertThat(Deadline.after(Ticker.SYSTEM, TIMEOUT).sleep(Duration.ofMillis(50))).isTrue();
+            return secret("a/1");
+        }, Optional.empty());
+        TransferClient client = new TransferClient("c", TIMEOUT, TIMEOUT,
+                new ClientGuard(known("a/1"), Optional.empty(), true));
+        try (TransferServer server = TransferServer.start("127.0.0.1", 0, "c", SOURCE, TIMEOUT, door)) {
+            PeerAddress peer = new PeerAddress("127.0.0.1", server.port(), false);
+            for (int i = 0; i < 3; i++) {
+                assertThat(client.fetchState(peer, UUID.randomUUID()).parts().getFirst()).hasSize(100_000);
+                assertThatThrownBy(() -> client.fetchHoldings(peer, UUID.randomUUID()))
+                        .isInstanceOfSatisfying(RefusedException.class,
+                                e -> assertThat(e.reason()).isEqualTo(RefusedException.Reason.NOT_HERE));
+            }
+            assertThat(connections).hasValue(1);
         }
     }
 

@@ -10,11 +10,16 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connections that wait for another request, because a TLS handshake costs much more than a small part. For any thread. */
+/**
+ * Connections that wait for another request, because opening them costs as much as a small part or more: those with TLS, and those to a
+ * distant peer. Others are not kept, since a new connection finds out sooner that a peer is gone. For any thread.
+ */
 final class KeptConnections {
     private static final Logger LOG = LoggerFactory.getLogger(KeptConnections.class);
     /** An older connection takes no further request, so that new secrets and certificates come into force. */
     private static final Duration MAX_AGE = Duration.ofSeconds(30);
+    /** This is well above the round trips within a region. */
+    private static final Duration SLOW_OPENING = Duration.ofMillis(20);
 
     /** The last used comes last. Guarded by this. */
     private final List<Connection> idle = new ArrayList<>();
@@ -26,10 +31,10 @@ final class KeptConnections {
         /** Guarded by the outer object. */
         private boolean isKeepable;
 
-        private Connection(PeerAddress peer, Socket socket) {
+        private Connection(PeerAddress peer, Socket socket, boolean isKeepable) {
             this.peer = peer;
             this.socket = socket;
-            isKeepable = peer.isSecure();
+            this.isKeepable = isKeepable;
         }
 
         Socket socket() {
@@ -71,10 +76,15 @@ final class KeptConnections {
         }
     }
 
-    /** Takes ownership of a new socket. One without TLS is never kept. */
-    Connection adopt(PeerAddress peer, Socket socket) {
-        Connection connection = new Connection(peer, socket);
-        if (peer.isSecure()) {
+    /**
+     * Takes ownership of a new socket.
+     *
+     * @param opening how long it took to connect and to authenticate
+     */
+    Connection adopt(PeerAddress peer, Socket socket, Duration opening) {
+        boolean isCostly = peer.isSecure() || opening.compareTo(SLOW_OPENING) >= 0;
+        Connection connection = new Connection(peer, socket, isCostly);
+        if (isCostly) {
             Threads.PLATFORM.startLight("kept-" + peer, connection::expire);
         }
         return connection;

@@ -2,12 +2,14 @@ package io.millrace.storage.transfer;
 
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.medium.IncomingFile;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -87,7 +89,10 @@ public final class TransferClient implements PartTransfers {
                 LOG.debug("The kept connection to {} has ended", question.peer(), ended);
             }
         }
-        return begin(kept.adopt(question.peer(), by.connect(question.peer())), question);
+        long startNs = Ticker.SYSTEM.nanoTime();
+        Socket socket = by.connect(question.peer());
+        return begin(kept.adopt(question.peer(), socket, Duration.ofNanos(Ticker.SYSTEM.nanoTime() - startNs)),
+                question);
     }
 
     private static Begun begin(KeptConnections.Connection connection, Question question)
@@ -97,7 +102,13 @@ public final class TransferClient implements PartTransfers {
             // Unbuffered: behind the first frame may come raw bytes.
             return new Begun(connection,
                     Frames.receive(new DataInputStream(connection.socket().getInputStream()), question.answerType()));
-        } catch (IOException | RefusedException | RuntimeException e) {
+        } catch (RefusedException e) {
+            switch (e.reason()) {
+                case NOT_HERE, COVERED -> connection.keepOrClose();
+                case WRONG_CLUSTER, NOT_UNDERSTOOD, FAILED -> connection.close();
+            }
+            throw e;
+        } catch (IOException | RuntimeException e) {
             connection.close();
             throw e;
         }

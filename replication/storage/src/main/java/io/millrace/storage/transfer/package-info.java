@@ -2,8 +2,8 @@
  * Parts, table states and {@linkplain io.millrace.storage.call calls} between nodes, over one TCP port.
  *
  * <h2>Terms</h2> A <i>request</i> asks for the bytes of one part, or for the state of one table: its part set at an applied
- * index. One request at a time travels on a connection; the client closes it when it has what it wants. With TLS it keeps it
- * for further requests, for up to 30 s.
+ * index. One request at a time travels on a connection; the client closes it when it has what it wants. With TLS, or if the
+ * connection took 20 ms or more to open, it keeps it for further requests, for up to 30 s.
  *
  * <h2>Layout</h2> Numbers are big-endian. Every frame, in both directions:
  *
