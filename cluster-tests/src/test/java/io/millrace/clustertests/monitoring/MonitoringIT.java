@@ -73,6 +73,7 @@ class MonitoringIT {
                 + "', kafka_topic_list = 'watched', kafka_group_name = 'watched', kafka_format = 'JSONEachRow',"
                 + " kafka_flush_interval_ms = 200");
         sql.run("CREATE TABLE watched_lake (id Int64) ENGINE = IcebergLocal('watched')");
+        sql.run("CREATE MATERIALIZED VIEW watched_total REFRESH EVERY 1 HOUR ENGINE = MergeTree ORDER BY n AS SELECT 1 AS n");
         sql.run("CREATE MATERIALIZED VIEW watched_mv TO `a \"b\\\\c` AS SELECT id FROM watched_queue");
     }
 
