@@ -74,7 +74,10 @@ final class FaultTrial {
         }
     }
 
-    /** All nodes are ready, know of no failure and read a topic partition, and every broker leads one. The recorded clients succeed. */
+    /**
+     * All nodes are ready, know of no failure and read a topic partition, and every broker leads one. The nodes' own ZooKeeper servers all
+     * serve, and the recorded clients succeed.
+     */
     static void awaitCalm(HostSite site) throws InterruptedException {
         Await.until("the brokers have caught up", RETURN_TIMEOUT, () -> {
             Thread.sleep(400);
@@ -89,6 +92,13 @@ final class FaultTrial {
                     .allMatch(partition -> partition.isr().size() == partition.replicas().size()
                             && partition.leader().id() == partition.partition() + 1);
         });
+        for (Host host : site.hosts) {
+            // Two servers suffice, so one that stays out would show only in a later fault. A node that runs none has no such metric.
+            Await.until("the ZooKeeper server of " + host + " serves", RETURN_TIMEOUT, () -> {
+                Thread.sleep(100);
+                return !host.get("/metrics").body().contains("millrace_zookeeper_server_serving 0");
+            });
+        }
         RecordedLoad.Produced produced = site.load().produced();
         Await.nothingWrong("all nodes are at work", RETURN_TIMEOUT, () -> {
             Thread.sleep(400);
