@@ -93,11 +93,11 @@ final class FaultTrial {
                             && partition.leader().id() == partition.partition() + 1);
         });
         for (Host host : site.hosts) {
-            // Two servers suffice, so one that stays out would show only in a later fault. A node that runs none has no such metric.
-            Await.until("the ZooKeeper server of " + host + " serves", RETURN_TIMEOUT, () -> {
-                Thread.sleep(100);
-                return !host.get("/metrics").body().contains("millrace_zookeeper_server_serving 0");
-            });
+            // Two servers suffice, so one that stays out would show only in a later fault.
+            if (host.runsZooKeeperInNode()) {
+                Await.until("the ZooKeeper server of " + host + " serves", RETURN_TIMEOUT,
+                        () -> host.get("/metrics").body().contains("\nmillrace_zookeeper_server_serving 1"));
+            }
         }
         RecordedLoad.Produced produced = site.load().produced();
         Await.nothingWrong("all nodes are at work", RETURN_TIMEOUT, () -> {

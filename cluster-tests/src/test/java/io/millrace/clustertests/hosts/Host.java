@@ -153,6 +153,10 @@ final class Host implements AutoCloseable {
                         HttpResponse.BodyHandlers.ofString());
     }
 
+    boolean runsZooKeeperInNode() {
+        return zooKeeper.isEmpty();
+    }
+
     List<ChildProcess> processes() {
         return Stream.concat(Stream.of(node, broker), zooKeeper.stream()).toList();
     }
